@@ -50,14 +50,14 @@ linters:
           - "${config-path}/{controllers,cruisecontrol,envoy}/internal/*/**"
           - "${config-path}/{controllers,cruisecontrol,envoy}/*/internal/*/**"
           - "${config-path}/internal/*/**"
-          - "${config-path}/cmd/koperator/internal/{migrate,yamlfile}/**"
+          - "${config-path}/cmd/koperator/internal/{access,migrate,yamlfile}/**"
           - "!$test"
           # These packages do I/O. Add each to `deny` below, too.
           - "!${config-path}/controllers/internal/{reclaim,tenants,tokenkeys}/*.go"
           - "!${config-path}/controllers/kafkacluster/internal/{admission,brokerconfig,certificates,gate,harness,kube,pvcs,resize}/*.go"
           - "!${config-path}/cruisecontrol/internal/session/*.go"
           - "!${config-path}/envoy/internal/drain/*.go"
-          - "!${config-path}/internal/{apply,ccclient,connect/rest,disruptionlock,nodeaccess,reconcile,servertime,serving,statuspage,top}/*.go"
+          - "!${config-path}/internal/{apply,ccclient,connect/rest,disruptionlock,nodeaccess,reconcile,relay,servertime,serving,statuspage,top}/*.go"
           - "!${config-path}/internal/backup/{archive,kafkaclient,restore,runner,store,taskpod,worker}/*.go"
           - "!${config-path}/internal/{kafka,testenv}/**"
           - "!${config-path}/internal/backup/batch/records.go" # for the codecs of the Kafka client
@@ -118,6 +118,7 @@ linters:
           - {pkg: koperator.dev/koperator/internal/backup/worker, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/connect/rest, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/nodeaccess, desc: it does I/O}
+          - {pkg: koperator.dev/koperator/internal/relay, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/servertime, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/serving, desc: it does I/O}
           - {pkg: koperator.dev/koperator/internal/statuspage, desc: it does I/O}

@@ -104,11 +104,11 @@ func Add(ctx context.Context, mgr ctrl.Manager, endpoints *serving.Endpoints, na
 		clusters.KafkaChanged.Start(cluster)
 		topics.KafkaChanged.Start(cluster)
 	}
+	image := &ownImage{reader: mgr.GetAPIReader(), pod: client.ObjectKey{Namespace: namespace, Name: o.PodName}, image: o.BackupImage}
 	users := &kafkauser.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clients: pool, Clock: clock.RealClock{}, Parallel: parallel,
-		Namespace: namespace, ServerClock: servertime.New(mgr.GetClient()),
+		Namespace: namespace, ServerClock: servertime.New(mgr.GetClient()), Image: image.read, DefaultRegistry: o.DefaultRegistry,
 	}
-	image := &ownImage{reader: mgr.GetAPIReader(), pod: client.ObjectKey{Namespace: namespace, Name: o.PodName}, image: o.BackupImage}
 	backups := &kafkabackup.Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder("broker-manager"), Clock: clock.RealClock{},
 		Image: image.read, Log: podLogs{core}.ofTask,

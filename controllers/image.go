@@ -11,7 +11,7 @@ import (
 
 // +kubebuilder:rbac:groups="",namespace=koperator-system,resources=pods,verbs=get
 
-// ownImage finds broker-manager's image when the first backup needs it, so that users configure it only once.
+// ownImage finds broker-manager's image when it is first needed, so that users configure it only once.
 type ownImage struct {
 	reader client.Reader
 	pod    client.ObjectKey

@@ -228,6 +228,10 @@ bench-cluster: ## Measure a rolling restart, failures, many small moves and the 
 bench-jvm: $(BIN)/kafka-$(KAFKA_VERSION) ## Compare the CPU time of a real Kafka with the JVM options of the tests and with others.
 	KOPERATOR_KAFKA_HOME=$< $(GO_TEST) -tags e2e -run '^$$' -bench JVM -benchtime 1x ./internal/testenv/realkafka
 
+.PHONY: bench-plugin
+bench-plugin: $(BIN)/kafka-$(KAFKA_VERSION) ## Benchmark the plugin on a real Kafka with 1,000 groups and a topic of 10 GiB.
+	KOPERATOR_KAFKA_HOME=$< $(GO) test -tags e2e -timeout 30m -run '^$$' -bench DailyWork -benchtime 1x ./cmd/koperator/internal/groups
+
 .PHONY: bench-backup
 bench-backup: $(BIN)/kafka-$(KAFKA_VERSION) $(WEED) ## Benchmark backup and restore on a real Kafka against a plain consumer and a download. PARTITIONS=48 sets the topic's size.
 	KOPERATOR_KAFKA_HOME=$< WEED=$(abspath $(WEED)) $(GO_TEST) -tags e2e -run '^$$' -bench . -benchtime 1x ./internal/backup/runner \

@@ -1,10 +1,11 @@
 // Command broker-manager runs Kafka: brokers, the KRaft quorum, rolling restarts, storage and certificates. The same binary runs in the
-// Pods that back up and restore.
+// Pods that back up and restore, and in the kubectl plugin's relay.
 package main
 
 import (
 	"context"
 	"flag"
+	"fmt"
 	"os"
 
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -13,11 +14,19 @@ import (
 	"koperator.dev/koperator/controllers"
 	"koperator.dev/koperator/internal/backup/runner"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/relay"
 )
 
 func main() {
 	if len(os.Args) > 1 && os.Args[1] == task.Command {
 		if runner.Main(ctrl.SetupSignalHandler(), os.Args[2:], os.Stdout) != nil {
+			os.Exit(1)
+		}
+		return
+	}
+	if len(os.Args) > 1 && os.Args[1] == relay.Command {
+		if err := relay.Main(ctrl.SetupSignalHandler()); err != nil {
+			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
 		return

@@ -52,8 +52,9 @@ type bundle struct {
 func bundleCommand(k *kubernetes) *cobra.Command {
 	b := &bundle{}
 	command := k.onTarget(&cobra.Command{
-		Use:   "support-bundle (CLUSTER | SET)",
-		Short: "Collect diagnostics in a ZIP file, with secrets redacted",
+		Use:     "support-bundle (CLUSTER | SET)",
+		Example: "  kubectl koperator support-bundle orders -n kafka",
+		Short:   "Collect diagnostics in a ZIP file, with secrets redacted",
 		Long: `Collect diagnostics in a ZIP file: resources, Events, logs, partitions and the quorum.
 For a KafkaConnectorSet, collect only its own resources, Events and logs, all from its namespace.
 

@@ -39,7 +39,7 @@ type onCall struct {
 }
 
 // newOnCall begins with a merge patch of the spec.
-func newOnCall(t *testing.T, spec string) *onCall {
+func newOnCall(t testing.TB, spec string) *onCall {
 	w := &onCall{world: newWorld(t), kubeconfig: testenv.Kubeconfig(t, nil, envtest.User{Name: "admin", Groups: []string{"system:masters"}})}
 	w.manager = &kafkacluster.Reconciler{Client: w.Client, Reader: w.Client, Recorder: w.Events, Clock: w.Clock}
 	w.edit(spec)

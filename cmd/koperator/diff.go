@@ -28,8 +28,9 @@ import (
 func diffCommand(k *kubernetes) *cobra.Command {
 	d := &diff{}
 	command := &cobra.Command{
-		Use:   "diff (-f FILE | CLUSTER)",
-		Short: "Preview the restarts that a change or upgrade would cause",
+		Use:     "diff (-f FILE | CLUSTER)",
+		Example: "  kubectl koperator diff -f orders.yaml -n kafka",
+		Short:   "Preview the restarts that a change or upgrade would cause",
 		Long: `Preview the restarts that a change or upgrade would cause, without changing anything.
 
 With a file, show the effect of applying its KafkaClusters. With a cluster name, show the

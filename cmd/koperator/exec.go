@@ -16,17 +16,31 @@ import (
 	"koperator.dev/koperator/internal/cluster"
 )
 
-// exec runs a command in a Pod's Kafka container, over WebSocket or else SPDY.
+// exec runs a command in a Pod's Kafka container.
 func (c *connection) exec(ctx context.Context, pod string, out io.Writer, command ...string) error {
 	return c.execWithInput(ctx, pod, nil, out, command...)
 }
 
 func (c *connection) execWithInput(ctx context.Context, pod string, in io.Reader, out io.Writer, command ...string) error {
+	var stderr strings.Builder
+	err := c.stream(ctx, pod, cluster.KafkaContainer, remotecommand.StreamOptions{Stdin: in, Stdout: out, Stderr: &stderr}, command)
+	if err == nil || ctx.Err() != nil { // after a cancellation, the stream may still be writing
+		return err
+	}
+	what := strings.Join(command, " ")
+	if strings.Contains(what, "\n") {
+		what = "a script"
+	}
+	return fmt.Errorf("running %s in Pod %s: %w%s", what, pod, err, strings.TrimRight(": "+stderr.String(), ": \n"))
+}
+
+// stream runs a command in a container, over WebSocket or else SPDY.
+func (c *connection) stream(ctx context.Context, pod, container string, streams remotecommand.StreamOptions, command []string) error {
 	core, err := typedcorev1.NewForConfig(c.config)
 	if err != nil {
 		return err
 	}
-	options := &corev1.PodExecOptions{Container: cluster.KafkaContainer, Command: command, Stdin: in != nil, Stdout: true, Stderr: true}
+	options := &corev1.PodExecOptions{Container: container, Command: command, Stdin: streams.Stdin != nil, Stdout: true, Stderr: true}
 	url := core.RESTClient().Post().Resource("pods").Namespace(c.namespace).Name(pod).SubResource("exec").VersionedParams(options, scheme.ParameterCodec).URL()
 	overWebSocket, err := remotecommand.NewWebSocketExecutor(c.config, http.MethodGet, url.String())
 	if err != nil {
@@ -42,14 +56,5 @@ func (c *connection) execWithInput(ctx context.Context, pod string, in io.Reader
 	if err != nil {
 		return err
 	}
-	var stderr strings.Builder
-	err = executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: in, Stdout: out, Stderr: &stderr})
-	if err == nil || ctx.Err() != nil { // after a cancellation, the stream may still be writing
-		return err
-	}
-	what := strings.Join(command, " ")
-	if strings.Contains(what, "\n") {
-		what = "a script"
-	}
-	return fmt.Errorf("running %s in Pod %s: %w%s", what, pod, err, strings.TrimRight(": "+stderr.String(), ": \n"))
+	return executor.StreamWithContext(ctx, streams)
 }

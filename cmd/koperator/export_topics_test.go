@@ -29,7 +29,7 @@ type world struct {
 	kafka *kafkafake.Kafka
 }
 
-func newWorld(t *testing.T) *world {
+func newWorld(t testing.TB) *world {
 	t.Helper()
 	testenv.NeedsAPIServer(t, "the plugin connects with a kubeconfig")
 	w := &world{World: testenv.New(t), kafka: kafkafake.New()}

@@ -52,7 +52,8 @@ func dropNoInput(command *cobra.Command) {
 }
 
 func watchValue(flag *pflag.Flag) {
-	if _, isList := flag.Value.(pflag.SliceValue); isList {
+	_, isList := flag.Value.(pflag.SliceValue)
+	if isList || flag.Value.Type() == "stringToString" {
 		return
 	}
 	flag.Value = &singleValue{Value: flag.Value}

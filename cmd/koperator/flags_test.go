@@ -58,6 +58,10 @@ func twoValuesOf(flag *pflag.Flag) (first, second string) {
 		return "true", "false"
 	case "duration":
 		return "1s", "2s"
+	case "stringToString":
+		return "a=1", "b=2"
+	case "format":
+		return "text", "json"
 	}
 	return "1", "2"
 }
@@ -79,7 +83,8 @@ func TestNoRepeatedFlagIsDropped(t *testing.T) {
 			isRefused := func(again string) bool {
 				return strings.Contains(parseOnly(append(shortestLine(command), long+"="+first, other+"="+again)...), long+" takes one value")
 			}
-			if _, isList := flag.Value.(pflag.SliceValue); isRefused(second) == isList {
+			_, isList := flag.Value.(pflag.SliceValue)
+			if isList = isList || flag.Value.Type() == "stringToString"; isRefused(second) == isList {
 				t.Errorf("%s with two values of %s: refused is %t", command.CommandPath(), long, isList)
 			}
 			if isRefused(first) {

@@ -2,19 +2,21 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 
-	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/client-go/transport/spdy"
 	"k8s.io/streaming/pkg/httpstream"
 
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/relay"
 )
 
 // forwarder returns a dialer that reaches Kafka nodes by host name through port forwarding, until lifetime ends.
@@ -28,36 +30,69 @@ func (c *connection) forwarder(lifetime context.Context) func(ctx context.Contex
 	}
 }
 
-// forward connects to a Pod's port. ctx limits only the wait for the connection.
+// forward connects to a Pod's port. It opens no local port, which other users of the workstation could reach. ctx limits only the wait
+// for the connection.
 func (c *connection) forward(lifetime, ctx context.Context, pod types.NamespacedName, port string) (net.Conn, error) {
-	lifetime = logr.NewContext(lifetime, logr.Discard()) // the library reports each connection that ends as an error
 	dialer, err := c.podDialer(pod.Namespace, pod.Name)
 	if err != nil {
 		return nil, err
 	}
-	ready, ended := make(chan struct{}), make(chan error, 1)
-	forward, err := portforward.NewOnAddressesForStreamingWithContext(lifetime, dialer, []string{"127.0.0.1"}, []string{":" + port}, ready, io.Discard, io.Discard)
-	if err != nil {
-		return nil, err
-	}
-	go func() { ended <- forward.ForwardPorts() }()
+	near, far := net.Pipe()
+	opened := make(chan error, 1)
+	go func() { // the dialer takes no context
+		stop := context.AfterFunc(lifetime, func() { _ = far.Close() })
+		defer stop()
+		defer far.Close()
+		joinPort(dialer, port, far, opened)
+	}()
 	select {
-	case <-ready:
-	case err := <-ended:
-		return nil, fmt.Errorf("forwarding to Pod %s: %w", pod.Name, err)
+	case err = <-opened:
 	case <-ctx.Done():
-		return nil, ctx.Err()
+		err = ctx.Err()
 	}
-	ports, err := forward.GetPorts()
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(fmt.Errorf("forwarding to Pod %s: %w", pod.Name, err), near.Close())
 	}
-	return (&net.Dialer{}).DialContext(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", ports[0].Local))
+	return near, nil
+}
+
+// joinPort joins local with a Pod's port until either ends. It reports to opened first.
+func joinPort(dialer httpstream.Dialer, port string, local net.Conn, opened chan<- error) {
+	streams, _, err := dialer.Dial(portforward.PortForwardProtocolV1Name)
+	if err != nil {
+		opened <- err
+		return
+	}
+	defer streams.Close()
+	open := func(kind string) (httpstream.Stream, error) {
+		headers := http.Header{}
+		headers.Set(corev1.StreamType, kind)
+		headers.Set(corev1.PortHeader, port)
+		headers.Set(corev1.PortForwardRequestIDHeader, "0")
+		return streams.CreateStream(headers)
+	}
+	failures, err := open(corev1.StreamTypeError)
+	if err != nil {
+		opened <- err
+		return
+	}
+	data, err := open(corev1.StreamTypeData)
+	opened <- err
+	if err != nil {
+		return
+	}
+	defer func() { _ = data.Reset() }()
+	go func() {
+		if failure, _ := io.ReadAll(failures); len(failure) > 0 {
+			_ = local.Close()
+		}
+	}()
+	relay.Join(local, data)
 }
 
 // podDialer opens streams to a Pod over WebSocket, and falls back to SPDY if a proxy or RBAC blocks that.
 func (c *connection) podDialer(namespace, pod string) (httpstream.Dialer, error) {
-	core, err := corev1.NewForConfig(c.config)
+	core, err := typedcorev1.NewForConfig(c.config)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,8 @@ type spellings []string
 
 var (
 	clusterKind    = spellings{"kafkacluster", "kafkaclusters", "kc", "kopc"}
+	userKind       = spellings{"kafkauser", "kafkausers", "ku", "kopu", "user"}
+	topicKind      = spellings{"kafkatopic", "kafkatopics", "kt", "kopt", "topic"}
 	backupKind     = spellings{"kafkabackup", "kafkabackups", "kopb"}
 	setKind        = spellings{"kafkaconnectorset", "kafkaconnectorsets", "kopcs"}
 	operationKind  = spellings{"cruisecontroloperation", "cruisecontroloperations", "cco", "operation", "operations"}

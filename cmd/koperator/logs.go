@@ -48,13 +48,15 @@ type logs struct {
 	tail                  int64
 	options               corev1.PodLogOptions
 	notes                 io.Writer
+	// about limits the operator's lines. It is nil for other logs.
+	about subjects
 	// mu is for all output.
 	mu sync.Mutex
 }
 
 func logsCommand(k *kubernetes) *cobra.Command {
 	l := &logs{options: corev1.PodLogOptions{Timestamps: true}}
-	command := &cobra.Command{Use: "logs (CLUSTER [NODE...] | SET)", Short: "Show the logs of a cluster or a KafkaConnectorSet, merged in time order"}
+	command := &cobra.Command{Use: "logs (CLUSTER [NODE...] | SET)", Example: "  kubectl koperator logs orders 101 --since 10m -n kafka", Short: "Show the logs of a cluster or a KafkaConnectorSet, merged in time order"}
 	flags := command.Flags()
 	flags.StringVar(&l.of, "of", ofKafka, "Component to show logs for: kafka, envoy, cruise-control or operator")
 	flags.BoolVarP(&l.options.Follow, "follow", "f", false, "Stream the logs, continuing across restarts")
@@ -78,6 +80,9 @@ func (l *logs) show(ctx context.Context, t *target, notes io.Writer) error {
 		l.options.SinceSeconds = new(max(1, int64(l.since.Seconds())))
 	} else if l.tail >= 0 {
 		l.options.TailLines = &l.tail
+	}
+	if l.of == ofOperator {
+		l.keepToTarget(ctx)
 	}
 	if l.options.Follow {
 		return l.follow(ctx, repeatedly(ctx))
@@ -206,12 +211,13 @@ func (l *logs) merge(ctx context.Context) error {
 		return cmp.Or(err, errors.New("no container has such a log"))
 	}
 	var lines []logLine
+	var collected sync.Mutex
 	err = eachLog(sources, func(s logSource) error {
-		if err := l.readLog(ctx, s, l.options, func(line string) {
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			lines = append(lines, lineOf(s, line))
-		}); err != nil {
+		own, err := l.linesOf(ctx, s)
+		collected.Lock()
+		defer collected.Unlock()
+		lines = append(lines, own...)
+		if err != nil {
 			l.say(l.notes, fmt.Sprintf("%s: %v", s, err))
 			return errors.New("some logs are missing")
 		}
@@ -222,6 +228,18 @@ func (l *logs) merge(ctx context.Context) error {
 		l.say(l.out, line.text)
 	}
 	return err
+}
+
+func (l *logs) linesOf(ctx context.Context, s logSource) (lines []logLine, _ error) {
+	err := l.readLog(ctx, s, l.options, func(line string) {
+		if l.about.includes(line) {
+			lines = append(lines, lineOf(s, line))
+		}
+	})
+	if l.about != nil && l.options.TailLines != nil {
+		lines = lines[max(0, len(lines)-int(l.tail)):]
+	}
+	return lines, err
 }
 
 func (l *logs) say(to io.Writer, text string) {
@@ -251,7 +269,11 @@ func (l *logs) follow(ctx context.Context, again rounds) error {
 }
 
 func (l *logs) followOne(ctx context.Context, s logSource, options corev1.PodLogOptions) {
-	err := l.readLog(ctx, s, options, func(line string) { l.say(l.out, lineOf(s, line).text) })
+	err := l.readLog(ctx, s, options, func(line string) {
+		if l.about.includes(line) {
+			l.say(l.out, lineOf(s, line).text)
+		}
+	})
 	if ctx.Err() == nil {
 		l.say(l.notes, fmt.Sprintf("stopped following %s: %v", s, cmp.Or(err, errors.New("its log has ended"))))
 	}

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/signal"
 	"syscall"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // the same ways to log in as kubectl
+	"k8s.io/client-go/util/exec"
 
 	"koperator.dev/koperator/cmd/internal/version"
 )
@@ -18,7 +20,13 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second Ctrl+C also ends a read of standard input
-	if err := newCommand().ExecuteContext(ctx); err != nil {
+	command := newCommand()
+	command.SetArgs(arguments())
+	err := command.ExecuteContext(ctx)
+	if exit, isOfTool := errors.AsType[exec.CodeExitError](err); isOfTool {
+		os.Exit(exit.Code)
+	}
+	if err != nil {
 		os.Exit(1)
 	}
 }
@@ -48,6 +56,8 @@ func newCommand() *cobra.Command {
 	command.AddCommand(restartCommand(k), pauseCommand(k), resumeCommand(k), approveCommand(k), rebalanceCommand(k), offsetsCommand(k))
 	command.AddCommand(stopCommand(k), startCommand(k), topCommand(k))
 	command.AddCommand(unsetCommand(k), recoverQuorumCommand(k), backupCommand(k), restoreCommand(k), pluginImageCommand())
+	command.AddCommand(consumeCommand(k), produceCommand(k), truncateCommand(k), groupsCommand(k), seekCommand(k), partitionsCommand(k), runCommand(k))
+	k.addCompletion(command)
 	dropNoInput(command)
 	return command
 }

@@ -37,10 +37,12 @@ to read the Secret SET-workers, and to forward ports to the workers.`,
 		Example: `  kubectl koperator offsets get cdc invoices > offsets.json
   kubectl koperator offsets set cdc invoices offsets.json`,
 	}
-	get := &cobra.Command{Use: "get SET CONNECTOR", Short: "Print a connector's committed offsets as JSON", Args: cobra.ExactArgs(2)}
+	get := &cobra.Command{Use: "get SET CONNECTOR", Example: "  kubectl koperator offsets get cdc billing > offsets.json",
+		Short: "Print a connector's committed offsets as JSON", Args: cobra.ExactArgs(2)}
 	k.onOffsets(get, func(ctx context.Context, o *offsets, _ []string) error { return o.print(ctx, "") })
 
-	set := &cobra.Command{Use: "set SET CONNECTOR FILE", Short: "Set the offsets that a file lists, in the format of get", Args: cobra.ExactArgs(3)}
+	set := &cobra.Command{Use: "set SET CONNECTOR FILE", Example: "  kubectl koperator offsets set cdc billing offsets.json",
+		Short: "Set the offsets that a file lists, in the format of get", Args: cobra.ExactArgs(3)}
 	k.onOffsets(set, func(ctx context.Context, o *offsets, args []string) error {
 		text, err := readInput(args[2], set.InOrStdin())
 		if err != nil {
@@ -49,7 +51,8 @@ to read the Secret SET-workers, and to forward ports to the workers.`,
 		return o.replace(ctx, text)
 	})
 
-	reset := &cobra.Command{Use: "reset SET CONNECTOR", Short: "Delete a connector's offsets, so that it starts over", Args: cobra.ExactArgs(2)}
+	reset := &cobra.Command{Use: "reset SET CONNECTOR", Example: "  kubectl koperator offsets reset cdc billing",
+		Short: "Delete a connector's offsets, so that it starts over", Args: cobra.ExactArgs(2)}
 	yes := reset.Flags().BoolP("yes", "y", false, "Skip the confirmation prompt")
 	k.onOffsets(reset, func(ctx context.Context, o *offsets, _ []string) error {
 		return o.reset(ctx, func() bool { return *yes || confirm(ctx, reset.InOrStdin(), o.out) })

@@ -20,8 +20,9 @@ import (
 
 func pageCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "page",
-		Short: "Serve the status page for your browser",
+		Use:     "page",
+		Example: "  kubectl koperator page -A",
+		Short:   "Serve the status page for your browser",
 		Long: `Serve the status page for your browser. It shows racks, nodes, volumes, partitions at risk,
 operations and adjustments.
 

@@ -16,8 +16,9 @@ import (
 
 func pauseCommand(k *kubernetes) *cobra.Command {
 	return k.onTarget(&cobra.Command{
-		Use:   "pause CLUSTER [NODE...]",
-		Short: "Pause changes to a cluster or to individual nodes",
+		Use:     "pause CLUSTER [NODE...]",
+		Example: "  kubectl koperator pause orders 101 -n kafka",
+		Short:   "Pause changes to a cluster or to individual nodes",
 		Long: `Pause changes to a cluster or to individual nodes. Kafka keeps running, failed nodes are
 still recovered, and CruiseControlOperations continue.
 
@@ -26,7 +27,7 @@ This sets "paused" in the spec, which a GitOps tool may revert.`,
 }
 
 func resumeCommand(k *kubernetes) *cobra.Command {
-	return k.onTarget(&cobra.Command{Use: "resume CLUSTER [NODE...]", Short: "Resume changes to a paused cluster or nodes"},
+	return k.onTarget(&cobra.Command{Use: "resume CLUSTER [NODE...]", Example: "  kubectl koperator resume orders -n kafka", Short: "Resume changes to a paused cluster or nodes"},
 		func(ctx context.Context, t *target) error { return t.setPaused(ctx, false) })
 }
 

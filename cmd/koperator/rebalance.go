@@ -18,8 +18,9 @@ import (
 
 func rebalanceCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "rebalance CLUSTER",
-		Short: "Preview a rebalance, approve it, and follow its progress",
+		Use:     "rebalance CLUSTER",
+		Example: "  kubectl koperator rebalance orders -n kafka",
+		Short:   "Preview a rebalance, approve it, and follow its progress",
 		Long: `Show each broker's data, leaders and traffic before and after a rebalance, ask for approval, and follow the progress.
 
 The rebalance uses the cluster's throttle and concurrency. Once approved, it continues if you interrupt this command.`,

@@ -20,8 +20,9 @@ import (
 
 func releaseCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "release",
-		Short: "Remove Koperator's finalizers after uninstalling it",
+		Use:     "release",
+		Example: "  kubectl koperator release -n kafka",
+		Short:   "Remove Koperator's finalizers after uninstalling it",
 		Long: `Remove Koperator's finalizers after uninstalling it.
 
 Without the operator, finalizers block the deletion of its resources and their namespaces.

@@ -13,12 +13,14 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/reconcile"
+	"koperator.dev/koperator/internal/statuspage"
 )
 
 func statusCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "status [CLUSTER | SET]",
-		Short: "Show a cluster's health, progress and blocked changes",
+		Use:     "status [CLUSTER | SET]",
+		Example: "  kubectl koperator status orders --watch -n kafka",
+		Short:   "Show a cluster's health, progress and blocked changes",
 		Long: `Show a cluster's health, progress and blocked changes.
 
 Healthy parts are collapsed to one line. For a KafkaConnectorSet, the command shows its
@@ -32,7 +34,10 @@ workers, connectors and tasks. Without a name, it shows all clusters and sets in
 			return err
 		}
 		if !*watch {
-			return c.showStatus(command.Context(), args, command.OutOrStdout())
+			if err := c.showStatus(command.Context(), args, command.OutOrStdout()); err != nil {
+				return err
+			}
+			return c.showLag(command.Context(), args, command.OutOrStdout())
 		}
 		return c.watchStatus(command.Context(), args, displayFor(command.OutOrStdout()), repeatedly(command.Context()))
 	}
@@ -81,6 +86,9 @@ func (c *connection) readNamespace(ctx context.Context) ([]view, error) {
 	if seesNoCluster && len(sets) > 0 { // a tenant's namespace
 		return sets, nil
 	}
+	if seesNoCluster {
+		return nil, fmt.Errorf("%w\nA team can use kubectl koperator groups, and kubectl koperator why ku/NAME", err)
+	}
 	return append(clusters, sets...), err
 }
 
@@ -106,12 +114,19 @@ func (c *connection) readClusters(ctx context.Context, names []string) ([]view, 
 	} else if err != nil {
 		return nil, fmt.Errorf("reading KafkaTopics: %w", err)
 	}
+	backups := &v1beta1.KafkaBackupList{}
+	if err := c.List(ctx, backups, client.InNamespace(c.namespace)); apierrors.IsForbidden(err) {
+		forbidden = append(forbidden, err.Error())
+	} else if err != nil {
+		return nil, fmt.Errorf("reading KafkaBackups: %w", err)
+	}
 	var views []view
 	for i := range clusters.Items {
 		if kc := &clusters.Items[i]; len(names) == 0 || kc.Name == names[0] {
 			adjustments, err := reconcile.AdjustmentsOf(ctx, c, client.ObjectKeyFromObject(kc))
 			views = append(views, func(now time.Time) tree {
 				status := statusOf(kc, adjustments, operations.Items, topics.Items, now)
+				status.addEach("", statuspage.Backups(kc, backups.Items, now))
 				if err != nil {
 					status.add("adjustments are not shown: %v", err)
 				}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -32,8 +30,9 @@ const (
 
 func topCommand(k *kubernetes) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "top CLUSTER",
-		Short: "Show the namespaces, topics and users that write, read and store the most",
+		Use:     "top CLUSTER",
+		Example: "  kubectl koperator top orders --limit 5 -n kafka",
+		Short:   "Show the namespaces, topics and users that write, read and store the most",
 		Long: `Show the namespaces, topics and users that write, read and store the most, and who is throttled.
 
 It measures for five seconds, and needs no Prometheus. STORED counts all replicas. The rates of
@@ -139,7 +138,7 @@ func (m *monitor) readOwners(ctx context.Context) {
 
 // startFrame clears a terminal.
 func startFrame(out io.Writer, now time.Time) {
-	if file, isFile := out.(*os.File); isFile && term.IsTerminal(int(file.Fd())) {
+	if isTerminal(out) {
 		fmt.Fprint(out, "\x1b[H\x1b[J")
 	}
 	fmt.Fprintln(out, now.Format(time.TimeOnly))

@@ -48,8 +48,9 @@ func unsetCommand(k *kubernetes) *cobra.Command {
 
 func (u *unset) command() *cobra.Command {
 	command := &cobra.Command{
-		Use:   "unset CLUSTER (--node IDS | --cluster-wide | --topic NAMES | --kafka-user NAME --client-id ID) PROPERTY...",
-		Short: "Delete values that were set with Kafka's tools",
+		Use:     "unset CLUSTER (--node IDS | --cluster-wide | --topic NAMES | --kafka-user NAME --client-id ID) PROPERTY...",
+		Example: "  kubectl koperator unset orders --node 100,101 log.retention.ms -n kafka",
+		Short:   "Delete values that were set with Kafka's tools",
 		Long: `Delete values that were set with Kafka's tools, so that the spec's values apply.
 
 Koperator never deletes such a value by itself. If one overrides the spec or blocks an operation, the

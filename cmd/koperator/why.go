@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/access"
 	"koperator.dev/koperator/internal/advice"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/pods"
@@ -27,15 +28,19 @@ import (
 
 func whyCommand(k *kubernetes) *cobra.Command {
 	command := k.onTarget(&cobra.Command{
-		Use:   "why (CLUSTER [NODE...] | SET)",
-		Short: "Trace a blocked or failing node to the root cause",
+		Use:   "why (CLUSTER [NODE...] | SET | ku/USER [VERB NAME]... | kt/TOPIC)",
+		Short: "Trace a blocked node or a denied client to the cause",
 		Long: `Trace a blocked or failing node to the root cause: another Kafka node, an operation, a Pod,
 a PVC, a worker node or an Event. Without a node, show all nodes that are blocked or down.
 
-For a KafkaConnectorSet, show what is wrong with each connector and worker.`,
-		Example: "  kubectl koperator why orders 100\n  kubectl koperator why orders-100\n  kubectl koperator why kopcs/cdc",
+For a KafkaConnectorSet, show what is wrong with each connector and worker.
+
+For a KafkaUser or a KafkaTopic, show who may do what, and the lines that would allow more. The
+verbs are ` + strings.Join(access.Verbs(), ", ") + ".",
+		Example: "  kubectl koperator why orders 100\n  kubectl koperator why orders-100\n  kubectl koperator why kopcs/cdc\n  kubectl koperator why ku/billing consume pay.orders",
 	}, func(ctx context.Context, t *target) error { return t.why(ctx) })
-	return k.orOnSet(command, func(ctx context.Context, t *setTarget) error { return t.why(ctx) })
+	k.orOnSet(command, func(ctx context.Context, t *setTarget) error { return t.why(ctx) })
+	return k.orOnUserOrTopic(command)
 }
 
 // inquiry traces what blocks each node. Read errors become lines of the output.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"koperator.dev/koperator/controllers/internal/lag"
 	"koperator.dev/koperator/internal/kafka"
+	"koperator.dev/koperator/internal/lag"
 )
 
 // survey reads what spec.consumerLag needs. It continues after errors, and keeps the first.

@@ -184,7 +184,7 @@ func (t *topic) checkOwner(kc types.NamespacedName, own tenants.Rights) {
 	case !own.Admitted && !own.Former.Admitted:
 		t.refuse("NamespaceNotAllowed", "the KafkaCluster %s in namespace %s does not allow namespace %s: ask its owner to add it to spec.allowedNamespaces", kc.Name, kc.Namespace, t.Namespace)
 	case !own.Owns(pattern) && !own.Former.Owns(pattern):
-		t.refuse("NameNotAllowed", "namespace %s may not manage the topic %s: use a prefix from spec.allowedNamespaces of the KafkaCluster %s in namespace %s", t.Namespace, t.name, kc.Name, kc.Namespace)
+		t.refuse("NameNotAllowed", "namespace %s may not manage the topic %s, because it %s: use one of its prefixes, or ask the owner of the KafkaCluster %s for another", t.Namespace, t.name, own.Describe(), kc.Name)
 	default:
 		t.isLosing = !own.Owns(pattern)
 	}

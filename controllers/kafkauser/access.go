@@ -41,16 +41,7 @@ func accessIn(known kafka.User) access {
 // accessOf returns the requested access that the namespace may grant, and the resources for which it may not.
 func accessOf(spec *v1beta1.KafkaUserSpec, name string, permissions tenancy.Rights) (access, []string) {
 	g := granting{name: name, permissions: permissions, given: map[kafka.ACL]bool{}}
-	for _, topic := range spec.Produce {
-		g.grant(v1beta1.ACL{Resource: v1beta1.ResourceTopic, Name: string(topic), Operations: []v1beta1.ACLOperation{v1beta1.OperationWrite}})
-	}
-	for _, consumption := range spec.Consume {
-		for _, topic := range consumption.Topics {
-			g.grant(v1beta1.ACL{Resource: v1beta1.ResourceTopic, Name: string(topic), Operations: []v1beta1.ACLOperation{v1beta1.OperationRead}})
-		}
-		g.grant(v1beta1.ACL{Resource: v1beta1.ResourceGroup, Name: consumption.Group, Operations: []v1beta1.ACLOperation{v1beta1.OperationRead}})
-	}
-	for _, acl := range spec.ACLs {
+	for _, acl := range tenancy.Grants(spec) {
 		g.grant(acl)
 	}
 	return access{acls: g.acls, quotas: quotasOf(spec.Quotas)}, g.refused
@@ -67,7 +58,9 @@ type granting struct {
 
 func (g *granting) grant(acl v1beta1.ACL) {
 	if !g.permissions.MayGrant(acl) {
-		g.refused = append(g.refused, strings.TrimSpace(string(acl.Resource)+" "+acl.Name))
+		if name := strings.TrimSpace(string(acl.Resource) + " " + acl.Name); !slices.Contains(g.refused, name) {
+			g.refused = append(g.refused, name)
+		}
 		return
 	}
 	for _, operation := range acl.Operations {
@@ -196,7 +189,7 @@ func order(last bool) int {
 }
 
 // describeRefused lists the ACLs that a namespace may not grant.
-func describeRefused(refused []string, kc *v1beta1.KafkaCluster, namespace string) string {
-	return fmt.Sprintf("namespace %s may not grant ACLs on: %s. All other ACLs are applied. See spec.allowedNamespaces of the KafkaCluster %s in namespace %s",
-		namespace, strings.Join(refused, ", "), kc.Name, kc.Namespace)
+func describeRefused(refused []string, namespace string, own tenancy.Rights) string {
+	return fmt.Sprintf("namespace %s %s, so it may not grant ACLs on: %s. All other ACLs are applied. Use one of its prefixes, or ask the KafkaCluster's owner for another",
+		namespace, own.Describe(), strings.Join(refused, ", "))
 }

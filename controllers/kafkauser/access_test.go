@@ -39,8 +39,11 @@ func TestAccess(t *testing.T) {
 	}
 	got, refused := accessOf(spec, "u", tenancy.Rights{Everything: true})
 	const want = `u may WRITE TOPIC in
+u may DESCRIBE_CONFIGS TOPIC in
 u may WRITE TOPIC logs.*
+u may DESCRIBE_CONFIGS TOPIC logs.*
 u may READ TOPIC *
+u may DESCRIBE_CONFIGS TOPIC *
 u may READ GROUP g*
 u may READ TOPIC in
 u may READ GROUP h
@@ -52,7 +55,7 @@ u may DESCRIBE DELEGATION_TOKEN *`
 	if lines(got.acls) != want || len(refused) > 0 {
 		t.Errorf("refused %v, and got\n%s", refused, lines(got.acls))
 	}
-	if got.acls[2].Prefixed {
+	if got.acls[4].Prefixed {
 		t.Error("all topics are a prefix, and not the name that Kafka has for them")
 	}
 	if !maps.Equal(got.quotas, map[string]float64{kafka.ProducerByteRate: 1 << 20, kafka.ControllerMutationRate: 5}) {
@@ -92,7 +95,7 @@ func TestExceptionNeedsNoRight(t *testing.T) {
 		Consume: []v1beta1.Consumption{{Topics: []v1beta1.TopicPattern{"shared.*"}, Group: "payments.g"}},
 		ACLs:    []v1beta1.ACL{{Resource: v1beta1.ResourceTopic, Name: "shared.salaries", Operations: []v1beta1.ACLOperation{"All"}, Permission: v1beta1.DenyOperations}},
 	}, "u", tenancy.RightsOf(kc, "payments", nil))
-	const want = "u may READ TOPIC shared.*\nu may READ GROUP payments.g\nu may not ALL TOPIC shared.salaries"
+	const want = "u may READ TOPIC shared.*\nu may DESCRIBE_CONFIGS TOPIC shared.*\nu may READ GROUP payments.g\nu may not ALL TOPIC shared.salaries"
 	if lines(got.acls) != want || len(refused) > 0 {
 		t.Errorf("refused %v, and got\n%s", refused, lines(got.acls))
 	}

@@ -81,7 +81,7 @@ func TestAdoptedPasswordKeepsWorking(t *testing.T) {
 			w.user("billing", scram, asApp, fromVault)
 			w.pass()
 			w.mustBeReady("billing")
-			if calls := fmt.Sprint(w.kafka.Changes()); strings.Contains(calls, "ACLs") || strings.Contains(calls, "unknown") {
+			if calls := fmt.Sprint(w.kafka.Changes()); strings.Contains(calls, "DeleteACLs") || strings.Contains(calls, "WRITE") || strings.Contains(calls, "unknown") {
 				t.Errorf("access was interrupted: %s", calls)
 			}
 			w.kafka.ResetCalls()
@@ -145,13 +145,13 @@ func TestAdoptedACLsStayUntilFinalized(t *testing.T) {
 	w := adoptedWorld(t, kafka.SHA512)
 	w.user("billing", scram, asApp, fromVault)
 	w.pass()
-	w.appMustHave(2, 1)
+	w.appMustHave(3, 1)
 	if message := w.ready("billing").Message; !strings.HasSuffix(message, ": app may WRITE TOPIC legacy, consumer_byte_rate") {
 		t.Errorf("got %q", message)
 	}
 	w.editCluster(finalize)
 	w.pass()
-	w.appMustHave(1, 0)
+	w.appMustHave(2, 0)
 }
 
 func TestRevertedAdoptionRevokesNothing(t *testing.T) {
@@ -170,7 +170,7 @@ func TestRevertedAdoptionRevokesNothing(t *testing.T) {
 		w.pass()
 		w.mustDeleteAtOnce(user)
 		w.mustAccept("old", allMechanisms...)
-		w.appMustHave(2, 1)
+		w.appMustHave(3, 1)
 		if got := testenv.Get(w.World, "orders-100-a", &corev1.PersistentVolumeClaim{}).Annotations[v1beta1.AnnotationDeletedUsers]; got != want {
 			t.Errorf("finalized %t: the pending revocations are %q, want %q", isFinalized, got, want)
 		}

@@ -37,6 +37,10 @@ type Reconciler struct {
 	Parallel int
 	// Namespace is the operator's namespace.
 	Namespace string
+	// Image returns broker-manager's own. It may be nil.
+	Image func(context.Context) (string, error)
+	// DefaultRegistry replaces Docker Hub in Kafka's default image.
+	DefaultRegistry string
 
 	memories reconcile.Memories[memory]
 }

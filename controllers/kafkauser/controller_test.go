@@ -308,7 +308,7 @@ func TestTenants(t *testing.T) {
 		payments + ".thief": "may WRITE TOPIC payments.in",
 		cards + ".billing":  "may WRITE TOPIC cards.in",
 	} {
-		if acls := users[name].ACLs; len(acls) != 1 || acls[0].String() != name+" "+want {
+		if acls := users[name].ACLs; len(acls) != 2 || acls[0].Name != acls[1].Name || !strings.Contains(lines(acls), name+" "+want) {
 			t.Errorf("%s: %v", name, acls)
 		}
 	}
@@ -340,7 +340,7 @@ func TestTenants(t *testing.T) {
 	w.pass()
 	users, err = w.kafka.Users(w)
 	w.Must(err)
-	if len(users[payments+".thief"].ACLs) != 0 || len(users[cards+".billing"].ACLs) != 1 {
+	if len(users[payments+".thief"].ACLs) != 0 || len(users[cards+".billing"].ACLs) != 2 {
 		t.Errorf("Kafka knows %v", users)
 	}
 }
@@ -370,7 +370,7 @@ func TestLabelIsMissingForAMoment(t *testing.T) {
 		for _, entry := range users[team+".billing"].ACLs {
 			topics = append(topics, entry.Name)
 		}
-		if slices.Sort(topics); !slices.Equal(topics, want) || len(want) > 0 && len(users[team+".billing"].Quotas) != 1 {
+		if slices.Sort(topics); !slices.Equal(slices.Compact(topics), want) || len(want) > 0 && len(users[team+".billing"].Quotas) != 1 {
 			t.Errorf("%s, billing may write to %v, want %v, with quotas %v", when, topics, want, users[team+".billing"].Quotas)
 		}
 	}
@@ -834,7 +834,7 @@ func TestChosenPrincipal(t *testing.T) {
 	w.mustNotBeReady("thief", "PrincipalNotAllowed", "a Koperator component")
 	users, err := w.kafka.Users(w)
 	w.Must(err)
-	if len(users) != 1 || len(users["CN=payments"].ACLs) != 1 {
+	if len(users) != 1 || len(users["CN=payments"].ACLs) != 2 {
 		t.Errorf("Kafka knows %v", users)
 	}
 	if a, b := w.ready("first"), w.ready("second"); a.Reason+b.Reason != "ReadyPrincipalTaken" && b.Reason+a.Reason != "ReadyPrincipalTaken" {

@@ -64,6 +64,8 @@ type scope struct {
 	renamed      map[string][]string
 	unreachable  string
 	noAuthorizer bool
+	// images are for the kubectl plugin.
+	images v1beta1.ToolImages
 }
 
 // user is one KafkaUser in a pass. It is shared with the cache and not written to.
@@ -304,6 +306,7 @@ func (s *scope) readCluster(ctx context.Context) error {
 		return err
 	}
 	s.cluster = kc
+	s.images = s.toolImages(ctx)
 	if s.memory.of != kc.UID {
 		*s.memory = *newMemory()
 		s.memory.of = kc.UID
@@ -344,7 +347,7 @@ func (s *scope) inputs() string {
 	}
 	return compare.Hash(startsAuthorizer(&s.cluster.Status), s.withoutACLs, cluster.IsRevertible(s.cluster), cluster.Incarnation(s.cluster), cluster.IsRestoring(s.cluster),
 		cluster.HasPassedBackupCheck(s.cluster), s.cluster.Spec.Listeners, s.cluster.Spec.Authorization, s.cluster.Spec.CommonMetadata, knowsNetworks(s.cluster), external,
-		s.listeners.trusted, s.listeners.keepTrust, s.listeners.awaited, s.listeners.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority)
+		s.listeners.trusted, s.listeners.keepTrust, s.listeners.awaited, s.listeners.unopened, s.authorities.Signer.CertificatePEM, s.noAuthority, s.images)
 }
 
 // nameUsers assigns each user its principal. If several choose the same one, a reservation wins, and then the oldest.
@@ -425,7 +428,7 @@ func (s *scope) resolve(u *user) {
 	}
 	var refused []string
 	if u.wanted, refused = accessOf(&u.Spec, u.name, own.Rights); len(refused) > 0 {
-		u.problem = reconcile.Problem{Reason: "RightsNotAllowed", Message: describeRefused(refused, s.cluster, u.Namespace)}
+		u.problem = reconcile.Problem{Reason: "RightsNotAllowed", Message: describeRefused(refused, u.Namespace, own.Rights)}
 	}
 	u.withholdNetworks(s.cluster)
 	u.applyTerms()

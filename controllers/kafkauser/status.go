@@ -66,6 +66,7 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 		ObservedGeneration: u.Generation, Namespace: u.Namespace, Username: cmp.Or(u.storedPrincipals().current, u.name), Quotas: u.terms.Quotas, Credentials: u.validCredentials(s.now),
 		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, SASLMechanism: u.Status.SASLMechanism, Conditions: slices.Clone(u.Status.Conditions),
 	}
+	s.publish(u, &status)
 	status.RevocationHash = u.Status.RevocationHash
 	if u.next.revokedFor != "" && !u.locked {
 		status.RevocationHash = compare.Hash(u.next.revokedFor)

@@ -200,6 +200,8 @@ func (v *visit) readCluster(ctx context.Context) error {
 		view.Adjustments = Adjustments(adjustments)
 	}
 	view.Operations, view.Top = v.readOperations(ctx), v.readTop(ctx, kc, view.Kafka.sample)
+	view.Backups = v.readBackups(ctx, kc)
+	view.Lags = v.readLags(ctx, kc, view.Kafka)
 	v.Cluster = view
 	return nil
 }

@@ -261,3 +261,25 @@ func TestHeaviestUsers(t *testing.T) {
 	w.Allow("joe", "list", v1beta1.GroupVersion.Group, "kafkausers")
 	w.submit(w.Token("joe")).shows(http.StatusOK, "Heaviest users", w.Namespace+" 1 MiB/s", "payments 1 MiB/s - 33 MiB", "spec.metrics.users")
 }
+
+func TestBackupsAndLagNeedTheirPermissions(t *testing.T) {
+	w := newWorld(t)
+	backup := &v1beta1.KafkaBackup{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: "nightly"}}
+	backup.Spec.ClusterRef.Name = "orders"
+	w.Must(yaml.Unmarshal([]byte("volume: {claimName: backups}"), &backup.Spec.Destination))
+	w.Must(w.Client.Create(w, backup))
+	w.ChangeStatus(backup, func() { backup.Status.RecoverableUntil = &metav1.Time{Time: w.Clock.Now().Add(-30 * time.Second)} })
+	w.page.Kafka = func(context.Context, *v1beta1.KafkaCluster) (kafka.Admin, error) { return lagging{w.kafka}, nil }
+	w.signIn().hides("nightly", "billing")
+	w.Allow("joe", "get", v1beta1.GroupVersion.Group, "kafkaclusters")
+	for _, resource := range []string{"kafkabackups", "kafkatopics", "kafkausers"} {
+		w.Allow("joe", "list", v1beta1.GroupVersion.Group, resource)
+	}
+	w.submit(w.Token("joe")).shows(http.StatusOK, "Groups that lag most", "billing payments 70 audit clicks 3", "backup nightly: last checkpoint 30s ago").hides("idle")
+}
+
+type lagging struct{ kafka.Admin }
+
+func (lagging) Lags(context.Context) ([]kafka.Lag, error) {
+	return []kafka.Lag{{Group: "audit", Topic: "clicks", Records: 3}, {Group: "idle", Topic: "clicks"}, {Group: "billing", Topic: "payments", Records: 70}}, nil
+}

@@ -3,6 +3,7 @@ package statuspage
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -39,6 +40,7 @@ type survey struct {
 
 	brokers map[int32]*load
 	sample  top.Sample
+	lags    Excerpt[kafka.Lag]
 }
 
 // load is what a broker has.
@@ -96,6 +98,9 @@ func (p *Page) askKafka(ctx context.Context, kc *v1beta1.KafkaCluster) *survey {
 	sample, dirs, err := p.samplerOf(kc).Sample(ctx, kc, admin, &described)
 	s.addVolumes(dirs)
 	s.sample, s.Err = sample, err
+	lags, err := admin.Lags(ctx)
+	s.lags = excerpt(Lagging(lags))
+	s.lags.Err = err
 	return s
 }
 
@@ -184,4 +189,14 @@ func dangerOf(p kafka.Partition) danger {
 		return danger{2, warn, "At min ISR", "One more failure stops writes"}
 	}
 	return danger{3, warn, "Under-replicated", "Clients are not affected"}
+}
+
+// RiskOf names the state of a partition that misses replicas, except those that a reassignment is adding. A lower rank is worse.
+func RiskOf(p kafka.Partition, adding []int32) (state string, rank int) {
+	isMissing := func(id int32) bool { return !isInSync(p, id) && !slices.Contains(adding, id) }
+	if !slices.ContainsFunc(p.Replicas, isMissing) {
+		return "", math.MaxInt
+	}
+	d := dangerOf(p)
+	return d.State, d.rank
 }

@@ -31,12 +31,8 @@ func (v *visit) readTop(ctx context.Context, kc *v1beta1.KafkaCluster, sample to
 	if sample.Topics == nil {
 		return top.Report{}
 	}
-	var namespace string
-	if len(kc.Spec.AllowedNamespaces) == 0 {
-		namespace = kc.Namespace
-	}
 	notShown := func(err error) top.Report { return top.Report{Notes: []string{"Not shown: " + err.Error()}} }
-	if err := cmp.Or(v.may(ctx, "list", "kafkatopics", namespace, ""), v.may(ctx, "list", "kafkausers", namespace, "")); err != nil {
+	if err := v.maySeeEveryTeam(ctx, kc); err != nil {
 		return notShown(err)
 	}
 	owners, err := reconcile.OwnersOf(ctx, v.page.Reader, kc)
@@ -44,4 +40,12 @@ func (v *visit) readTop(ctx context.Context, kc *v1beta1.KafkaCluster, sample to
 		return notShown(err)
 	}
 	return top.ReportOn(kc, owners, sample, top.Options{Limit: topRows})
+}
+
+func (v *visit) maySeeEveryTeam(ctx context.Context, kc *v1beta1.KafkaCluster) error {
+	var namespace string
+	if len(kc.Spec.AllowedNamespaces) == 0 {
+		namespace = kc.Namespace
+	}
+	return cmp.Or(v.may(ctx, "list", "kafkatopics", namespace, ""), v.may(ctx, "list", "kafkausers", namespace, ""))
 }

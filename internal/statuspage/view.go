@@ -11,6 +11,7 @@ import (
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 	"koperator.dev/koperator/internal/cluster"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/top"
 )
 
@@ -45,6 +46,8 @@ type clusterView struct {
 	Blocked     Excerpt[v1beta1.BlockedBy]
 	Operations  Excerpt[*v1beta1.CruiseControlOperation]
 	Adjustments Excerpt[Adjustment]
+	Backups     Excerpt[string]
+	Lags        Excerpt[kafka.Lag]
 	Top         top.Report
 }
 

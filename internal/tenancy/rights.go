@@ -47,7 +47,7 @@ func RightsOf(kc *v1beta1.KafkaCluster, namespace string, labels map[string]stri
 }
 
 // Prefixes returns those that the namespace owns, sorted.
-func (r Rights) Prefixes() []string { return slices.Compact(slices.Sorted(slices.Values(r.owns))) }
+func (r Rights) Prefixes() []string { return distinct(r.owns) }
 
 func selects(selector v1beta1.NamespaceSelector, labels map[string]string) bool {
 	for key, value := range selector.MatchLabels {

@@ -106,10 +106,7 @@ func (o *Owners) writtenBy(u *v1beta1.KafkaUser) []tenancy.Pattern {
 
 // WrittenBy returns the topics that a KafkaUser asks to write to.
 func WrittenBy(spec *v1beta1.KafkaUserSpec) (topics []tenancy.Pattern) {
-	for _, topic := range spec.Produce {
-		topics = append(topics, tenancy.ParsePattern(string(topic)))
-	}
-	for _, acl := range spec.ACLs {
+	for _, acl := range tenancy.Grants(spec) {
 		writes := slices.Contains(acl.Operations, v1beta1.OperationWrite) || slices.Contains(acl.Operations, v1beta1.OperationAll)
 		if writes && acl.Resource == v1beta1.ResourceTopic && acl.Permission != v1beta1.DenyOperations {
 			topics = append(topics, tenancy.ParsePattern(acl.Name))

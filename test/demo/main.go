@@ -94,7 +94,7 @@ func (d *demo) up(ctx context.Context) error {
 		chapter("Monitoring, and scaling on alerts"),
 		d.leaveConsumerBehind, d.letAlertsAct, d.showLag, d.checkDashboards, d.allowByDefault,
 		chapter("The cluster is yours"),
-		d.show,
+		d.readWithPlugin, d.show,
 	}
 	for _, step := range steps {
 		if err := step(ctx); err != nil {

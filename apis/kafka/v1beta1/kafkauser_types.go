@@ -211,7 +211,19 @@ type CredentialRotation struct {
 // +kubebuilder:validation:XValidation:rule="self.matches('^([a-zA-Z0-9._-]+[*]?|[*])$')",message="a topic has only letters, digits, '.', '_' and '-' in its name; a '*' at the end stands for all topics that begin with the rest"
 type TopicPattern string
 
+// GroupType is how the members of a group share records.
+// +kubebuilder:validation:Enum=Consumer;Streams
+type GroupType string
+
+// The types of group.
+const (
+	GroupConsumer GroupType = "Consumer"
+	GroupStreams  GroupType = "Streams"
+)
+
 // Consumption lets a user read topics.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'Streams' || self.group.matches('^[a-zA-Z0-9._-]{1,200}$')",fieldPath=".group",message="the group of a Streams application is its application.id: use only letters, digits, '.', '_' and '-'"
 type Consumption struct {
 	// Topic names. A trailing `*` matches all topics with that prefix.
 	// +kubebuilder:validation:MinItems=1
@@ -225,6 +237,11 @@ type Consumption struct {
 	// +kubebuilder:validation:MaxLength=255
 	// +required
 	Group string `json:"group"`
+
+	// Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
+	// grants the internal topics and transactions that begin with that ID and a hyphen.
+	// +optional
+	Type GroupType `json:"type,omitempty"`
 }
 
 // ACL allows or denies operations on a resource.
@@ -284,7 +301,9 @@ const (
 	OperationRead            ACLOperation = "Read"
 	OperationWrite           ACLOperation = "Write"
 	OperationCreate          ACLOperation = "Create"
+	OperationDelete          ACLOperation = "Delete"
 	OperationAlter           ACLOperation = "Alter"
+	OperationAlterConfigs    ACLOperation = "AlterConfigs"
 	OperationAll             ACLOperation = "All"
 	OperationDescribe        ACLOperation = "Describe"
 	OperationDescribeConfigs ACLOperation = "DescribeConfigs"
@@ -373,12 +392,57 @@ type KafkaUserStatus struct {
 	// +optional
 	Quotas *UserQuotas `json:"quotas,omitempty"`
 
+	// What the KafkaCluster's spec.allowedNamespaces gives to the user's namespace. Unset in the cluster's own.
+	// +optional
+	Prefixes *NamespacePrefixes `json:"prefixes,omitempty"`
+
+	// The images that the kubectl plugin runs in the user's namespace.
+	// +optional
+	Images *ToolImages `json:"images,omitempty"`
+
 	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	// +kubebuilder:validation:MaxItems=8
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// NamespacePrefixes are the names that a namespace may use. Its team cannot read them from the KafkaCluster.
+type NamespacePrefixes struct {
+	// Prefixes of its topics, groups and transactional IDs.
+	// +kubebuilder:validation:MaxItems=8192
+	// +kubebuilder:validation:items:MaxLength=249
+	// +listType=atomic
+	// +optional
+	Owns []string `json:"owns,omitempty"`
+
+	// Prefixes of other topics that it may read.
+	// +kubebuilder:validation:MaxItems=8192
+	// +kubebuilder:validation:items:MaxLength=249
+	// +listType=atomic
+	// +optional
+	Reads []string `json:"reads,omitempty"`
+
+	// Longer prefixes within those, which belong to other namespaces.
+	// +kubebuilder:validation:MaxItems=8192
+	// +kubebuilder:validation:items:MaxLength=249
+	// +listType=atomic
+	// +optional
+	Except []string `json:"except,omitempty"`
+}
+
+// ToolImages are the images of the kubectl plugin's Pods.
+type ToolImages struct {
+	// Has Kafka's own tools.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Kafka string `json:"kafka,omitempty"`
+
+	// Passes connections on to the brokers.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Relay string `json:"relay,omitempty"`
 }
 
 // Credential describes a certificate or a password that works.

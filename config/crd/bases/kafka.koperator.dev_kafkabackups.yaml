@@ -87,7 +87,8 @@ spec:
             description: What to copy, and where to.
             properties:
               clusterRef:
-                description: The KafkaCluster to back up, in the same namespace. Immutable.
+                description: The KafkaCluster to back up, in the same namespace. Immutable
+                  once the backup has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -97,10 +98,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a backup cannot move to another cluster: create another
-                    KafkaBackup with its own destination'
-                  rule: self == oldSelf
               consumerByteRate:
                 description: Bytes per second that the workers may read from each
                   broker, such as 20Mi. By default, there is no limit.
@@ -474,6 +471,12 @@ spec:
         - message: metadata.name must have at most 48 characters, because it is part
             of the names of the workers and their KafkaUser
           rule: self.metadata.name.size() <= 48
+        - fieldPath: .spec.clusterRef
+          message: 'a backup cannot move to another cluster: create another KafkaBackup
+            with its own destination'
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.recoverableUntil)
     served: true
     storage: true
     subresources:

@@ -84,7 +84,7 @@ spec:
                 type: string
               clusterRef:
                 description: The KafkaCluster to restore into, in the same namespace.
-                  Immutable.
+                  Immutable once the restore has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -94,10 +94,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a restore cannot move to another cluster: create another
-                    KafkaRestore'
-                  rule: self == oldSelf
               excludeTopics:
                 description: Topics to restore the cluster without, for example because
                   their copy is damaged.
@@ -434,6 +430,11 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec.clusterRef
+          message: 'a restore cannot move to another cluster: create another KafkaRestore'
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
     served: true
     storage: true
     subresources:

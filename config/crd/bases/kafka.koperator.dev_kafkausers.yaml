@@ -295,10 +295,23 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: set
+                    type:
+                      description: |-
+                        Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
+                        grants the internal topics and transactions that begin with that ID and a hyphen.
+                      enum:
+                      - Consumer
+                      - Streams
+                      type: string
                   required:
                   - group
                   - topics
                   type: object
+                  x-kubernetes-validations:
+                  - fieldPath: .group
+                    message: 'the group of a Streams application is its application.id:
+                      use only letters, digits, ''.'', ''_'' and ''-'''
+                    rule: '!has(self.type) || self.type != ''Streams'' || self.group.matches(''^[a-zA-Z0-9._-]{1,200}$'')'
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: atomic
@@ -570,6 +583,19 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              images:
+                description: The images that the kubectl plugin runs in the user's
+                  namespace.
+                properties:
+                  kafka:
+                    description: Has Kafka's own tools.
+                    maxLength: 1024
+                    type: string
+                  relay:
+                    description: Passes connections on to the brokers.
+                    maxLength: 1024
+                    type: string
+                type: object
               namespace:
                 description: The resource's own namespace. Validation rules cannot
                   read it from the metadata, and need it to recognize defaults.
@@ -579,6 +605,37 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              prefixes:
+                description: What the KafkaCluster's spec.allowedNamespaces gives
+                  to the user's namespace. Unset in the cluster's own.
+                properties:
+                  except:
+                    description: Longer prefixes within those, which belong to other
+                      namespaces.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  owns:
+                    description: Prefixes of its topics, groups and transactional
+                      IDs.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  reads:
+                    description: Prefixes of other topics that it may read.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               quotas:
                 description: |-
                   The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage

@@ -1455,7 +1455,8 @@ spec:
             description: What to copy, and where to.
             properties:
               clusterRef:
-                description: The KafkaCluster to back up, in the same namespace. Immutable.
+                description: The KafkaCluster to back up, in the same namespace. Immutable
+                  once the backup has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -1465,10 +1466,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a backup cannot move to another cluster: create another
-                    KafkaBackup with its own destination'
-                  rule: self == oldSelf
               consumerByteRate:
                 description: Bytes per second that the workers may read from each
                   broker, such as 20Mi. By default, there is no limit.
@@ -1842,6 +1839,12 @@ spec:
         - message: metadata.name must have at most 48 characters, because it is part
             of the names of the workers and their KafkaUser
           rule: self.metadata.name.size() <= 48
+        - fieldPath: .spec.clusterRef
+          message: 'a backup cannot move to another cluster: create another KafkaBackup
+            with its own destination'
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
+            && !has(oldSelf.status.recoverableUntil)
     served: true
     storage: true
     subresources:
@@ -7548,7 +7551,7 @@ spec:
                 type: string
               clusterRef:
                 description: The KafkaCluster to restore into, in the same namespace.
-                  Immutable.
+                  Immutable once the restore has reached it.
                 properties:
                   name:
                     description: Name of the KafkaCluster.
@@ -7558,10 +7561,6 @@ spec:
                 required:
                 - name
                 type: object
-                x-kubernetes-validations:
-                - message: 'a restore cannot move to another cluster: create another
-                    KafkaRestore'
-                  rule: self == oldSelf
               excludeTopics:
                 description: Topics to restore the cluster without, for example because
                   their copy is damaged.
@@ -7898,6 +7897,11 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec.clusterRef
+          message: 'a restore cannot move to another cluster: create another KafkaRestore'
+          rule: self.spec.clusterRef == oldSelf.spec.clusterRef || oldSelf.?status.?conditions.hasValue()
+            && oldSelf.status.conditions.exists(c, c.reason == 'ClusterNotFound')
     served: true
     storage: true
     subresources:
@@ -8502,10 +8506,23 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: set
+                    type:
+                      description: |-
+                        Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
+                        grants the internal topics and transactions that begin with that ID and a hyphen.
+                      enum:
+                      - Consumer
+                      - Streams
+                      type: string
                   required:
                   - group
                   - topics
                   type: object
+                  x-kubernetes-validations:
+                  - fieldPath: .group
+                    message: 'the group of a Streams application is its application.id:
+                      use only letters, digits, ''.'', ''_'' and ''-'''
+                    rule: '!has(self.type) || self.type != ''Streams'' || self.group.matches(''^[a-zA-Z0-9._-]{1,200}$'')'
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: atomic
@@ -8777,6 +8794,19 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              images:
+                description: The images that the kubectl plugin runs in the user's
+                  namespace.
+                properties:
+                  kafka:
+                    description: Has Kafka's own tools.
+                    maxLength: 1024
+                    type: string
+                  relay:
+                    description: Passes connections on to the brokers.
+                    maxLength: 1024
+                    type: string
+                type: object
               namespace:
                 description: The resource's own namespace. Validation rules cannot
                   read it from the metadata, and need it to recognize defaults.
@@ -8786,6 +8816,37 @@ spec:
                 description: Generation of the spec that this status describes.
                 format: int64
                 type: integer
+              prefixes:
+                description: What the KafkaCluster's spec.allowedNamespaces gives
+                  to the user's namespace. Unset in the cluster's own.
+                properties:
+                  except:
+                    description: Longer prefixes within those, which belong to other
+                      namespaces.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  owns:
+                    description: Prefixes of its topics, groups and transactional
+                      IDs.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  reads:
+                    description: Prefixes of other topics that it may read.
+                    items:
+                      maxLength: 249
+                      type: string
+                    maxItems: 8192
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               quotas:
                 description: |-
                   The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage

@@ -26,6 +26,9 @@ var releaseTier = []Part{
 	{"smallest", "The README's cluster keeps reads in their zone, and survives a flood, an upgrade that is taken back, and the loss of a zone.", []Test{
 		e2e("TestSmallestCluster", oldKafka),
 	}},
+	{"daily-work", "A team with only the role edit reads, writes, replays and truncates with the plugin, and can read nothing of another team.", []Test{
+		e2e("TestDailyWork", plugin),
+	}},
 	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts. Short cuts and rejected probes do no harm.", []Test{
 		e2e("TestFailover"), e2e("TestFailoverSpares"),
 	}},

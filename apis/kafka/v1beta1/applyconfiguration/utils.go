@@ -210,6 +210,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.MetricsRulesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespacedClusterReference"):
 		return &kafkav1beta1.NamespacedClusterReferenceApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("NamespacePrefixes"):
+		return &kafkav1beta1.NamespacePrefixesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespaceQuotas"):
 		return &kafkav1beta1.NamespaceQuotasApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("NamespaceSelector"):
@@ -298,6 +300,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.ThrottledWritersApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TieredStorage"):
 		return &kafkav1beta1.TieredStorageApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("ToolImages"):
+		return &kafkav1beta1.ToolImagesApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("TopicReplication"):
 		return &kafkav1beta1.TopicReplicationApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("UpScaleLimits"):

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
+	"koperator.dev/koperator/cmd/koperator/internal/records"
 )
 
 var (
@@ -44,16 +45,8 @@ func ParseTime(text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
-	normal := strings.ToUpper(strings.TrimSpace(text))
-	if bare, isUTC := strings.CutSuffix(normal, " UTC"); isUTC {
-		normal = bare + "Z"
-	}
-	for _, clock := range []string{"15:04:05Z07:00", "15:04Z07:00", "15:04:05Z0700", "15:04:05Z07", "15:04:05 Z0700", "15:04:05 Z07:00"} {
-		for _, date := range []string{"2006-01-02T", "2006-01-02 "} {
-			if at, err := time.Parse(date+clock, normal); err == nil && !at.IsZero() {
-				return at, nil
-			}
-		}
+	if at, isValid := records.ParseZonedTime(text); isValid {
+		return at, nil
 	}
 	return time.Time{}, fmt.Errorf("--time %q must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00", text)
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
-	"koperator.dev/koperator/controllers/internal/lag"
 	"koperator.dev/koperator/internal/jmxexporter"
+	"koperator.dev/koperator/internal/lag"
 )
 
 // metricsWarnings names the settings that would leave Prometheus without series.

@@ -83,8 +83,8 @@ func (in Inputs) checkGrantable(acls []v1beta1.ACL) Problem {
 	if i < 0 {
 		return Problem{}
 	}
-	return reconcile.Problemf(ReasonNotAllowed, "namespace %s may not use the %s: choose a name within its prefixes, or change spec.allowedNamespaces of the KafkaCluster %s",
-		in.Set.Namespace, strings.TrimSpace(strings.ToLower(string(acls[i].Resource))+" "+acls[i].Name), in.Cluster.Name)
+	return reconcile.Problemf(ReasonNotAllowed, "namespace %s may not use the %s, because it %s: use one of its prefixes, or ask the owner of the KafkaCluster %s for another",
+		in.Set.Namespace, strings.TrimSpace(strings.ToLower(string(acls[i].Resource))+" "+acls[i].Name), in.Rights.Describe(), in.Cluster.Name)
 }
 
 // CheckAccess says why the workers cannot have their own group and topics.

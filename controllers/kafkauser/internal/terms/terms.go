@@ -102,7 +102,7 @@ func NeedsCount(u *v1beta1.KafkaUser, own tenancy.Rights) bool {
 
 // addsPartitions reports whether a user asks for an operation that creates topics or partitions.
 func addsPartitions(u *v1beta1.KafkaUser) bool {
-	return slices.ContainsFunc(u.Spec.ACLs, func(acl v1beta1.ACL) bool {
+	return slices.ContainsFunc(tenancy.Grants(&u.Spec), func(acl v1beta1.ACL) bool {
 		grows := slices.ContainsFunc(acl.Operations, func(o v1beta1.ACLOperation) bool {
 			return o == v1beta1.OperationCreate || o == v1beta1.OperationAlter || o == v1beta1.OperationAll
 		})

@@ -621,6 +621,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.TopicPattern
           elementRelationship: associative
+    - name: type
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.GroupType
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Credential
   map:
     fields:
@@ -1374,6 +1377,8 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.Window
           elementRelationship: atomic
+- name: dev.koperator.koperator.apis.kafka.v1beta1.GroupType
+  scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.IPBlock
   map:
     fields:
@@ -2333,12 +2338,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: credentialsIssuedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: images
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.ToolImages
     - name: namespace
       type:
         scalar: string
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: prefixes
+      type:
+        namedType: dev.koperator.koperator.apis.kafka.v1beta1.NamespacePrefixes
     - name: quotas
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.UserQuotas
@@ -2541,6 +2552,27 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamePrefix
   scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.NamespacePrefixes
+  map:
+    fields:
+    - name: except
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: owns
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: reads
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: dev.koperator.koperator.apis.kafka.v1beta1.NamespaceQuotas
   map:
     fields:
@@ -3420,6 +3452,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.SecretKey
     - name: secretName
+      type:
+        scalar: string
+- name: dev.koperator.koperator.apis.kafka.v1beta1.ToolImages
+  map:
+    fields:
+    - name: kafka
+      type:
+        scalar: string
+    - name: relay
       type:
         scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.TopicDeletionPolicy

@@ -285,3 +285,22 @@
     create: {.: [{resource: Topic, name: "a,b", operations: [All]}]}
   - name: a regular expression
     create: {.: [{resource: Topic, name: "^eu.+", operations: [All]}]}
+
+- rule: enum
+  at: [/spec/consume/0/type]
+  accepted:
+  - name: Consumer
+    create: {.: Consumer}
+  refused:
+  - name: Kafka's spelling
+    create: {.: streams}
+    says: Streams
+
+- rule: the group of a Streams application is its application.id
+  at: [/spec/consume/0]
+  accepted:
+  - name: an ID
+    create: {type: Streams, group: pay.fraud}
+  refused:
+  - name: a pattern
+    create: {type: Streams, group: pay.*}

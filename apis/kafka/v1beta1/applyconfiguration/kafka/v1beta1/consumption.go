@@ -15,6 +15,9 @@ type ConsumptionApplyConfiguration struct {
 	Topics []kafkav1beta1.TopicPattern `json:"topics,omitempty"`
 	// Consumer group (group.id). A trailing `*` matches all groups with that prefix.
 	Group *string `json:"group,omitempty"`
+	// Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
+	// grants the internal topics and transactions that begin with that ID and a hyphen.
+	Type *kafkav1beta1.GroupType `json:"type,omitempty"`
 }
 
 // ConsumptionApplyConfiguration constructs a declarative configuration of the Consumption type for use with
@@ -38,5 +41,13 @@ func (b *ConsumptionApplyConfiguration) WithTopics(values ...kafkav1beta1.TopicP
 // If called multiple times, the Group field is set to the value of the last call.
 func (b *ConsumptionApplyConfiguration) WithGroup(value string) *ConsumptionApplyConfiguration {
 	b.Group = &value
+	return b
+}
+
+// WithType sets the Type field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Type field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithType(value kafkav1beta1.GroupType) *ConsumptionApplyConfiguration {
+	b.Type = &value
 	return b
 }

@@ -13,7 +13,7 @@ import (
 //
 // KafkaBackupSpec defines what to copy, and where to.
 type KafkaBackupSpecApplyConfiguration struct {
-	// The KafkaCluster to back up, in the same namespace. Immutable.
+	// The KafkaCluster to back up, in the same namespace. Immutable once the backup has reached it.
 	ClusterRef *ClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// Where the backup is stored. Each KafkaBackup needs its own prefix or path.
 	Destination *BackupDestinationApplyConfiguration `json:"destination,omitempty"`

@@ -12,7 +12,7 @@ import (
 //
 // KafkaRestoreSpec defines what to restore, and where to.
 type KafkaRestoreSpecApplyConfiguration struct {
-	// The KafkaCluster to restore into, in the same namespace. Immutable.
+	// The KafkaCluster to restore into, in the same namespace. Immutable once the restore has reached it.
 	ClusterRef *ClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// Where the backup is.
 	From *RestoreSourceApplyConfiguration `json:"from,omitempty"`

@@ -32,6 +32,10 @@ type KafkaUserStatusApplyConfiguration struct {
 	// The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
 	// budget or the disk brake can lower producerByteRate further.
 	Quotas *UserQuotasApplyConfiguration `json:"quotas,omitempty"`
+	// What the KafkaCluster's spec.allowedNamespaces gives to the user's namespace. Unset in the cluster's own.
+	Prefixes *NamespacePrefixesApplyConfiguration `json:"prefixes,omitempty"`
+	// The images that the kubectl plugin runs in the user's namespace.
+	Images *ToolImagesApplyConfiguration `json:"images,omitempty"`
 	// The Ready condition is True when the credentials work and all ACLs are in effect.
 	Conditions []metav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
@@ -116,6 +120,22 @@ func (b *KafkaUserStatusApplyConfiguration) WithRevocationHash(value string) *Ka
 // If called multiple times, the Quotas field is set to the value of the last call.
 func (b *KafkaUserStatusApplyConfiguration) WithQuotas(value *UserQuotasApplyConfiguration) *KafkaUserStatusApplyConfiguration {
 	b.Quotas = value
+	return b
+}
+
+// WithPrefixes sets the Prefixes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Prefixes field is set to the value of the last call.
+func (b *KafkaUserStatusApplyConfiguration) WithPrefixes(value *NamespacePrefixesApplyConfiguration) *KafkaUserStatusApplyConfiguration {
+	b.Prefixes = value
+	return b
+}
+
+// WithImages sets the Images field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Images field is set to the value of the last call.
+func (b *KafkaUserStatusApplyConfiguration) WithImages(value *ToolImagesApplyConfiguration) *KafkaUserStatusApplyConfiguration {
+	b.Images = value
 	return b
 }
 
