@@ -7512,7 +7512,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaRestore restores a backup into an empty cluster, or one topic into a running cluster. It never overwrites
+          KafkaRestore restores a backup into an empty cluster, or some topics into a running cluster. It never overwrites
           records.
 
           A whole cluster's KafkaRestore can stay in Git: it leaves a cluster with records alone, and fills a new one before
@@ -7688,8 +7688,9 @@ spec:
                 maxLength: 512
                 type: string
               into:
-                description: Name of the new or empty topic that `topic` is restored
-                  into. Defaults to the same name.
+                description: |-
+                  Name of the new or empty topic that `topic` is restored into. Defaults to the same name. Under another name, no
+                  group is restored.
                 maxLength: 249
                 type: string
                 x-kubernetes-validations:
@@ -7720,8 +7721,9 @@ spec:
                 description: Waits until approvedPlan names the plan in the status.
                 type: boolean
               time:
-                description: Restores the last checkpoint at or before this time,
-                  such as 2027-03-01T14:05:00Z. Defaults to the latest.
+                description: |-
+                  Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest, and for a
+                  deleted topic to the last one that has it.
                 maxLength: 40
                 type: string
                 x-kubernetes-validations:
@@ -7729,14 +7731,29 @@ spec:
                     or 2027-03-01T15:05:00+01:00
                   rule: self.matches('^2[0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')
               topic:
-                description: Restores only this topic, by producing its committed
-                  records. They get new offsets.
+                description: Like topics, for one topic.
                 maxLength: 249
                 type: string
                 x-kubernetes-validations:
                 - message: name one topic, with only letters, digits, '.', '_' and
                     '-'
                   rule: self.matches('^[a-zA-Z0-9._-]+$')
+              topics:
+                description: |-
+                  Restores only these topics, by producing their committed records. The records get new offsets, and their groups
+                  resume at the same record. The restore waits until those groups have no members.
+                items:
+                  description: RestoredTopic is the name of one topic in Kafka.
+                  maxLength: 249
+                  type: string
+                  x-kubernetes-validations:
+                  - message: name one topic, with only letters, digits, '.', '_' and
+                      '-'
+                    rule: self.matches('^[a-zA-Z0-9._-]+$')
+                maxItems: 100
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: set
             required:
             - clusterRef
             - from
@@ -7748,11 +7765,16 @@ spec:
             - fieldPath: .topic
               message: 'excludeTopics and allowEmpty apply only to a whole cluster:
                 remove them, or topic'
-              rule: '!has(self.topic) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)'
+              rule: '!has(self.topic) && !has(self.topics) || !has(self.excludeTopics)
+                && !self.?allowEmpty.orValue(false)'
+            - fieldPath: .topics
+              message: set either topic or topics
+              rule: '!has(self.topic) || !has(self.topics)'
             - fieldPath: .topic
               message: 'a restore cannot change between one topic and the whole cluster:
                 create another KafkaRestore'
-              rule: has(self.topic) == has(oldSelf.topic)
+              rule: (has(self.topic) || has(self.topics)) == (has(oldSelf.topic) ||
+                has(oldSelf.topics))
           status:
             default:
               observedGeneration: -1
@@ -8484,11 +8506,48 @@ spec:
                 items:
                   description: Consumption lets a user read topics.
                   properties:
+                    config:
+                      description: Other group properties, such as consumer.session.timeout.ms.
+                        Koperator does not touch those that it has not set.
+                      maxProperties: 32
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    deadLetterTopic:
+                      description: |-
+                        Topic that gets a copy of each job that is rejected or reaches the delivery limit, such as dlq.pay.jobs. Create it
+                        with a KafkaTopic. The user may read it. Without one, Kafka drops such jobs. Needs Kafka 4.4.
+                      maxLength: 249
+                      pattern: ^[a-zA-Z0-9._-]+$
+                      type: string
+                    deliveryLimit:
+                      description: |-
+                        How often the queue delivers a job before it gives up. Kafka's default is 5, and by default it accepts 2 to 10.
+                        Needs Kafka 4.3.
+                      format: int32
+                      maximum: 25
+                      minimum: 2
+                      type: integer
                     group:
                       description: Consumer group (group.id). A trailing `*` matches
                         all groups with that prefix.
                       maxLength: 255
                       minLength: 1
+                      type: string
+                    lockDurationSeconds:
+                      description: |-
+                        How long a worker may hold a job before the queue gives it to another. Kafka's default is 30, and by default it
+                        accepts 15 to 60.
+                      format: int32
+                      maximum: 3600
+                      minimum: 1
+                      type: integer
+                    startAt:
+                      description: |-
+                        Where a queue begins in a partition that it has not read yet. Defaults to Earliest, so that it misses no job from
+                        before its first worker.
+                      enum:
+                      - Earliest
+                      - Latest
                       type: string
                     topics:
                       description: Topic names. A trailing `*` matches all topics
@@ -8508,10 +8567,12 @@ spec:
                       x-kubernetes-list-type: set
                     type:
                       description: |-
-                        Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
-                        grants the internal topics and transactions that begin with that ID and a hyphen.
+                        Consumer, Share for a queue, or Streams for a Kafka Streams application whose application.id is the group. Streams
+                        also grants the internal topics and transactions that begin with that ID and a hyphen. If unset, the group can
+                        have any type.
                       enum:
                       - Consumer
+                      - Share
                       - Streams
                       type: string
                   required:
@@ -8523,6 +8584,18 @@ spec:
                     message: 'the group of a Streams application is its application.id:
                       use only letters, digits, ''.'', ''_'' and ''-'''
                     rule: '!has(self.type) || self.type != ''Streams'' || self.group.matches(''^[a-zA-Z0-9._-]{1,200}$'')'
+                  - fieldPath: .type
+                    message: 'startAt, lockDurationSeconds, deliveryLimit and deadLetterTopic
+                      are for a queue: set type to Share. Other consumers choose their
+                      start with auto.offset.reset'
+                    rule: has(self.type) && self.type == 'Share' || !has(self.startAt)
+                      && !has(self.lockDurationSeconds) && !has(self.deliveryLimit)
+                      && !has(self.deadLetterTopic)
+                  - fieldPath: .group
+                    message: 'Kafka keeps settings for one group at a time: name the
+                      group without ''*'''
+                    rule: '!self.group.endsWith(''*'') || !has(self.config) && (!has(self.type)
+                      || self.type != ''Share'')'
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: atomic
@@ -8794,6 +8867,32 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              groups:
+                description: The group properties that Koperator has set for this
+                  user. It removes those that leave the spec.
+                items:
+                  description: GroupStatus names the properties that Koperator has
+                    set on a group.
+                  properties:
+                    name:
+                      description: Name of the group.
+                      maxLength: 255
+                      type: string
+                    properties:
+                      description: Names of the properties.
+                      items:
+                        maxLength: 255
+                        type: string
+                      maxItems: 128
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - name
+                  - properties
+                  type: object
+                maxItems: 128
+                type: array
+                x-kubernetes-list-type: atomic
               images:
                 description: The images that the kubectl plugin runs in the user's
                   namespace.

@@ -33,7 +33,7 @@ func partitionFlag(command *cobra.Command, usage string) *int32 {
 // refuseEmpty keeps an unset shell variable from changing what a command means.
 func refuseEmpty(command *cobra.Command, names ...string) error {
 	for _, name := range names {
-		if flag := command.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
+		if flag := command.Flags().Lookup(name); flag.Changed && strings.Trim(flag.Value.String(), "[]") == "" {
 			return fmt.Errorf("--%s is empty", name)
 		}
 	}

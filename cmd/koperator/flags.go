@@ -16,7 +16,6 @@ var namingFlags = map[string]string{
 	"namespace":    "namespace",
 	"rack":         "rack",
 	"to-namespace": "namespace",
-	"topic":        "topic",
 }
 
 // singleValue notices when a flag's value replaces a different one, which pflag would drop silently.

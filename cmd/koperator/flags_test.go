@@ -102,9 +102,9 @@ func TestNoRepeatedFlagIsDropped(t *testing.T) {
 func TestRefusalsOfSeveralValues(t *testing.T) {
 	const several = "--%s takes one value, but got several: keep one, or run the command once for each %s"
 	for line, want := range map[string]string{
-		"restore orders --topic a --topic b":                   fmt.Sprintf(several, "topic", "topic"),
-		"restore orders --topic a --topic b --topic b":         fmt.Sprintf(several, "topic", "topic"),
-		"restore orders --topic a,b":                           fmt.Sprintf(several, "topic", "topic"),
+		"restore orders --topic a --topic b":                   "",
+		"restore orders --backup a --backup b --backup b":      fmt.Sprintf(several, "backup", "backup"),
+		"restore orders --backup a,b":                          fmt.Sprintf(several, "backup", "backup"),
 		"-n a status -n b":                                     fmt.Sprintf(several, "namespace", "namespace"),
 		"status -n a,b":                                        fmt.Sprintf(several, "namespace", "namespace"),
 		"status --token secret --token other":                  fmt.Sprintf(several, "token", "value"),

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,8 +16,8 @@ import (
 
 type restoreOptions struct {
 	backupSource
-	exclude                       []string
-	time, topic, into             string
+	topics, exclude               []string
+	time, into                    string
 	dryRun, yes, release, abandon bool
 }
 
@@ -24,17 +25,17 @@ func restoreCommand(k *kubernetes) *cobra.Command {
 	var o restoreOptions
 	command := &cobra.Command{
 		Use:   "restore CLUSTER",
-		Short: "Restore a backup into an empty cluster, or one topic into a running cluster",
-		Long: `Restore a backup into an empty cluster, or one topic into a running cluster.
+		Short: "Restore a backup into an empty cluster, or topics into a running cluster",
+		Long: `Restore a backup into an empty cluster, or topics into a running cluster.
 
 The command shows its plan first. A whole cluster stops once, its records keep their offsets, and
-its groups continue where they were. One topic's records get new offsets. Records that exist are
-never overwritten.
+its groups continue where they were. Single topics get new offsets, and their groups resume at the
+same record. Records that exist are never overwritten.
 
 The command creates a KafkaRestore, which continues if the command is interrupted. Run the command
 again to follow it. See docs/restore.md.`,
 		Example: `  kubectl koperator restore orders --from s3://kafka-backups/orders --secret backup-s3 -n kafka
-  kubectl koperator restore orders --backup orders --topic payments --time 2027-03-01T14:05:00Z -n kafka
+  kubectl koperator restore orders --backup orders --topic payments --topic refunds -n kafka
   kubectl koperator restore orders --release-retention -n kafka`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error { return o.run(command, k, args[0]) },
@@ -42,8 +43,8 @@ again to follow it. See docs/restore.md.`,
 	o.addFlags(command)
 	f := command.Flags()
 	f.StringVar(&o.backup, "backup", "", "The KafkaBackup to restore from, in the cluster's namespace")
-	f.StringVar(&o.time, "time", "", "Restore the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest")
-	f.StringVar(&o.topic, "topic", "", "Restore only this topic, by producing its committed records")
+	f.StringVar(&o.time, "time", "", "Restore the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest, and for a deleted topic to the last that has it")
+	f.StringArrayVar(&o.topics, "topic", nil, "Restore only this topic and the positions of its groups. Can be repeated")
 	f.StringVar(&o.into, "into", "", "Name of the new or empty topic that --topic is restored into. Defaults to the same name")
 	f.StringSliceVar(&o.exclude, "exclude-topic", nil, "Restore the cluster without this topic, for example because its copy is damaged. Can be repeated")
 	f.BoolVar(&o.release, "release-retention", false, "Let retention apply to the restored topics again")
@@ -59,13 +60,14 @@ again to follow it. See docs/restore.md.`,
 
 func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string) error {
 	// An unset shell variable must not turn one topic into the whole cluster, or a time into the latest.
-	for _, flag := range []string{"time", "topic", "into"} {
-		if f := command.Flags().Lookup(flag); f.Changed && f.Value.String() == "" {
-			return errors.New("--" + flag + " is empty")
-		}
+	if err := refuseEmpty(command, "time", "topic", "into"); err != nil {
+		return err
+	}
+	if len(o.topics) > 0 { // unlike a slice flag, this keeps an empty name, so that it is refused
+		o.topics = strings.Split(strings.Join(o.topics, ","), ",")
 	}
 	at, err := backupclient.ParseTime(o.time)
-	if err := errors.Join(err, backupclient.CheckTopics(o.topic, o.into)); err != nil {
+	if err := errors.Join(err, backupclient.CheckTopics(o.topics, o.into)); err != nil {
 		return err
 	}
 	c, err := k.connect()
@@ -98,7 +100,14 @@ func (o *restoreOptions) run(command *cobra.Command, k *kubernetes, name string)
 
 func (o *restoreOptions) spec(destination v1beta1.BackupDestination, at time.Time) v1beta1.KafkaRestoreSpec {
 	spec := v1beta1.KafkaRestoreSpec{
-		From: v1beta1.RestoreSource{BackupName: o.backup}, Topic: v1beta1.RestoredTopic(o.topic), Into: v1beta1.RestoredTopic(o.into), Image: o.image,
+		From: v1beta1.RestoreSource{BackupName: o.backup}, Into: v1beta1.RestoredTopic(o.into), Image: o.image,
+	}
+	for _, topic := range sets.List(sets.New(o.topics...)) {
+		spec.Topics = append(spec.Topics, v1beta1.RestoredTopic(topic))
+	}
+	if len(spec.Topics) == 1 {
+		spec.Topic = spec.Topics[0]
+		spec.Topics = nil
 	}
 	if o.backup == "" {
 		spec.From.Destination = &destination

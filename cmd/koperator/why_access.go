@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -121,7 +122,8 @@ func (t team) explainUser(out io.Writer, u *v1beta1.KafkaUser, needs []access.Ne
 func (t team) addPermissions(root *tree, u *v1beta1.KafkaUser) {
 	rights := tenancy.RightsIn(u.Status.Prefixes)
 	root.add("namespace %s %s", u.Namespace, rights.Describe())
-	for _, acl := range tenancy.Grants(&u.Spec) {
+	asked := tenancy.Grants(&u.Spec)
+	for _, acl := range slices.Concat(asked, rights.Denials(asked)) {
 		verb := "may"
 		if acl.Permission == v1beta1.DenyOperations {
 			verb = "may not"

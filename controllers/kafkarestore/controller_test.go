@@ -301,12 +301,28 @@ func TestClusterWithoutACLs(t *testing.T) {
 func TestSuspendedPropertiesComeBack(t *testing.T) {
 	w := newWorld(t)
 	w.createTopic("again", "message.timestamp.type", "CreateTime", format.MaxMessageBytes, "1073741824")
-	w.proposal.Suspended = map[string]string{"message.timestamp.type": "LogAppendTime", format.MaxMessageBytes: ""}
+	w.proposal.Suspended = map[string]map[string]string{"again": {"message.timestamp.type": "LogAppendTime", format.MaxMessageBytes: ""}}
 	w.apply(bucket, "topic: payments", "into: again")
 	var noted []string
 	w.settle(func() { noted = append(noted, w.Cluster("orders").Annotations[v1beta1.AnnotationRestoring]) })
 	if got := fmt.Sprintf("%q %v", slices.Compact(noted), w.config("again")); got != `["" "again" ""] map[message.timestamp.type:LogAppendTime]` {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestSeveralTopicsAreDeniedAndAdmittedTogether(t *testing.T) {
+	w := newWorld(t)
+	w.proposal.Checkpoint, w.proposal.Latest = w.Clock.Now().Add(-3*time.Hour), w.Clock.Now() // an old deletion is no stalled backup
+	w.apply(bucket, "topics: [refunds, payments]")
+	var noted []string
+	w.settle(func() { noted = append(noted, w.Cluster("orders").Annotations[v1beta1.AnnotationRestoring]) })
+	w.requireStatus(succeeded, "")
+	restored := restoreplanner.RestoredOf(w.Cluster("orders"))
+	if !slices.Contains(noted, "payments refunds") || !restored.Covers("refunds") || restored.Covers("other") {
+		t.Errorf("the cluster has noted %q, and then %v", slices.Compact(noted), restored)
+	}
+	if last := w.ran[len(w.ran)-1]; !strings.HasSuffix(last, "denied [TOPIC:payments TOPIC:refunds]") || len(w.denied()) > 0 {
+		t.Errorf("%s. Afterwards: %v", last, w.denied())
 	}
 }
 

@@ -63,7 +63,7 @@ func (s *scope) isInUse(ctx context.Context) (bool, error) {
 	if !enforcesACLs || restoreplanner.AdmitsClients(users) || restoreplanner.WasAbandoned(s.journal.Journal, s.cluster) {
 		return true, nil
 	}
-	written, err := t.written(ctx, "")
+	written, err := t.written(ctx, nil)
 	return len(written) > 0, err
 }
 

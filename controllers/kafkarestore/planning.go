@@ -53,7 +53,7 @@ func (s *scope) decide(ctx context.Context, r *v1beta1.KafkaRestore) (restorepla
 	if len(written) > 0 {
 		return s.skip(ctx, r, written)
 	}
-	if why := restoreplanner.WhyNotServing(s.cluster); why != "" && r.Spec.Topic == "" {
+	if why := restoreplanner.WhyNotServing(s.cluster); why != "" && restoreplanner.TopicsOf(r).Topic == "" {
 		return restoreplanner.Pending(restoreplanner.ReasonClusterNotReady, why), nil
 	}
 	return s.plan(ctx, r, t)
@@ -92,12 +92,12 @@ func (s *scope) queue(ctx context.Context, r *v1beta1.KafkaRestore, a *journal.A
 func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([]string, error) {
 	if s.owns(*r) {
 		// Only a super user can have written since. The plan then refuses, and the other clients stay out.
-		missing, err := t.missingDenials(ctx, restoreplanner.IntoOf(r))
+		missing, err := t.missingDenials(ctx, restoreplanner.TopicsOf(r).Targets())
 		if err != nil || len(missing) == 0 {
 			return nil, err
 		}
 	}
-	written, err := t.written(ctx, restoreplanner.IntoOf(r))
+	written, err := t.written(ctx, restoreplanner.TopicsOf(r).Targets())
 	locks := restoreplanner.IsStanding(r) || s.owns(*r)
 	if err != nil || len(written) > 0 || !locks {
 		return written, err
@@ -115,7 +115,7 @@ func (s *scope) check(ctx context.Context, r *v1beta1.KafkaRestore, t target) ([
 			return nil, err
 		}
 	}
-	return nil, t.deny(ctx, restoreplanner.IntoOf(r))
+	return nil, t.deny(ctx, restoreplanner.TopicsOf(r).Targets())
 }
 
 // plan leaves the proposal in its Pod's log until it is approved.

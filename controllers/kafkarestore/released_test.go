@@ -44,7 +44,7 @@ func TestRetentionOfThePluginIsReleased(t *testing.T) {
 
 func newOrphan(t *testing.T) *world {
 	w := newWorld(t)
-	w.Must(w.kafka.CreateACLs(w, restoreplanner.Denials("")))
+	w.Must(w.kafka.CreateACLs(w, restoreplanner.Denials()))
 	w.storeReleased(`"Running": {"ID": "abcdefgh", "Time": "2127-03-01T14:04:30.5Z", "Location": "s3://backups", "Asked": "0001-01-01T00:00:00Z",
 		"Step": 1, "Held": {"payments": ""}, "Suspended": null}, "Held": null, "HoldsAll": false`)
 	w.settle()
@@ -73,7 +73,7 @@ func TestRestoreOfThePluginIsResumed(t *testing.T) {
 // Some brokers may have installed their records.
 func TestAReleasedWriterIsNotPlannedAgain(t *testing.T) {
 	w := newWorld(t)
-	w.Must(w.kafka.CreateACLs(w, restoreplanner.Denials("")))
+	w.Must(w.kafka.CreateACLs(w, restoreplanner.Denials()))
 	w.storeReleased(`"Running": {"ID": "r1", "Name": "rescue", "Time": "2127-03-01T14:04:30.5Z", "Location": "s3://backups", "Asked": "0001-01-01T00:00:00Z",
 		"ClusterID": "orders-id", "Stage": "Writing", "Brokers": [0, 1], "WasLocked": true, "Held": {"payments": ""}, "Suspended": null}, "Held": null, "HoldsAll": false`)
 	w.apply(bucket, "excludeTopics: [audit]")

@@ -82,7 +82,7 @@ func (s *stage) mustReplan(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	written, err := t.written(ctx, s.attempt.Into)
+	written, err := t.written(ctx, s.attempt.Targets())
 	return err == nil && len(written) == 0
 }
 
@@ -125,7 +125,7 @@ func (s *stage) prepare(ctx context.Context) (*journal.Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := t.deny(ctx, s.attempt.Into); err != nil {
+	if err := t.deny(ctx, s.attempt.Targets()); err != nil {
 		return nil, err
 	}
 	s.isChecked[s.restore.Name] = true
@@ -179,10 +179,12 @@ func (s *stage) admit(ctx context.Context) (*journal.Attempt, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(s.attempt.Suspended) > 0 {
-		if err := t.configure(ctx, map[string]kafka.ConfigChange{s.attempt.Into: restoreplanner.ChangeTo(s.attempt.Suspended)}); err != nil {
-			return nil, err
-		}
+	changes := map[string]kafka.ConfigChange{}
+	for topic, settings := range s.attempt.Suspended {
+		changes[topic] = restoreplanner.ChangeTo(settings)
 	}
-	return restoreplanner.Advance(*s.attempt), t.admit(ctx, s.attempt.Into)
+	if err := t.configure(ctx, changes); err != nil {
+		return nil, err
+	}
+	return restoreplanner.Advance(*s.attempt), t.admit(ctx, s.attempt.Targets())
 }

@@ -52,7 +52,7 @@ func (s *scope) standBy(ctx context.Context, r *v1beta1.KafkaRestore) error {
 func (s *scope) noteFirstRecords(ctx context.Context, r *v1beta1.KafkaRestore) error {
 	var written []string
 	if t, err := s.target(); err == nil {
-		written, _ = t.written(ctx, "")
+		written, _ = t.written(ctx, nil)
 	}
 	if len(written) == 0 {
 		return nil

@@ -21,7 +21,7 @@ import (
 	"koperator.dev/koperator/internal/reconcile"
 )
 
-// target is the Kafka cluster that is restored into. In its methods, an empty topic stands for the whole cluster.
+// target is the Kafka cluster that is restored into. In its methods, no topics stand for the whole cluster.
 type target struct {
 	admin   kafka.Admin
 	cluster *v1beta1.KafkaCluster
@@ -46,12 +46,12 @@ func (s *scope) target() (target, error) {
 var errNoLeader = errors.New("a partition has no leader")
 
 // written returns the topics that have records. It finds none only if every partition has answered, and no metadata is lost.
-func (t target) written(ctx context.Context, topic string) ([]string, error) {
+func (t target) written(ctx context.Context, topics []string) ([]string, error) {
 	described, err := t.admin.Describe(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("looking for records: %w", err)
 	}
-	partitions := restoreplanner.Targets(described.Partitions, topic)
+	partitions := restoreplanner.Targets(described.Partitions, topics...)
 	ends, err := t.admin.OffsetsAt(ctx, partitions, kafka.LogEnd)
 	if written := restoreplanner.Written(ends); len(written) > 0 {
 		return written, nil
@@ -77,16 +77,16 @@ func (t target) users(ctx context.Context, names ...string) (_ map[string]kafka.
 	return users, true, nil
 }
 
-func (t target) missingDenials(ctx context.Context, topic string) ([]kafka.ACL, error) {
+func (t target) missingDenials(ctx context.Context, topics []string) ([]kafka.ACL, error) {
 	users, enforcesACLs, err := t.users(ctx, restoreplanner.Everyone)
 	if !enforcesACLs {
 		return nil, err
 	}
-	return slices.DeleteFunc(restoreplanner.Denials(topic), func(acl kafka.ACL) bool { return slices.Contains(users[restoreplanner.Everyone].ACLs, acl) }), nil
+	return slices.DeleteFunc(restoreplanner.Denials(topics...), func(acl kafka.ACL) bool { return slices.Contains(users[restoreplanner.Everyone].ACLs, acl) }), nil
 }
 
-func (t target) deny(ctx context.Context, topic string) error {
-	missing, err := t.missingDenials(ctx, topic)
+func (t target) deny(ctx context.Context, topics []string) error {
+	missing, err := t.missingDenials(ctx, topics)
 	if len(missing) == 0 {
 		return err
 	}
@@ -95,12 +95,12 @@ func (t target) deny(ctx context.Context, topic string) error {
 	return err
 }
 
-func (t target) admit(ctx context.Context, topic string) error {
+func (t target) admit(ctx context.Context, topics []string) error {
 	_, enforcesACLs, err := t.users(ctx, restoreplanner.Everyone)
 	if !enforcesACLs {
 		return err
 	}
-	denials := restoreplanner.Denials(topic)
+	denials := restoreplanner.Denials(topics...)
 	err = t.admin.DeleteACLs(ctx, denials)
 	reconcile.AuditACLs(denials).Log(t.cluster, "ACLsDeleted", "deleted the ACLs that denied clients during a restore", err)
 	return err

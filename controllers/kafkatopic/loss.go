@@ -148,7 +148,7 @@ func (t *topic) isBeingRestored(kc *v1beta1.KafkaCluster) bool {
 	if kc == nil {
 		return false
 	}
-	return cluster.IsRestoring(kc) || noted(kc, v1beta1.AnnotationRestoring) == t.name
+	return cluster.IsRestoring(kc) || t.isRestoredInto(kc)
 }
 
 // reportLoss sets or removes the condition RecordsIntact, and returns its message.

@@ -19,6 +19,10 @@ func noted(kc *v1beta1.KafkaCluster, annotation string) string {
 	return kc.Annotations[annotation]
 }
 
+func (t *topic) isRestoredInto(kc *v1beta1.KafkaCluster) bool {
+	return slices.Contains(strings.Fields(noted(kc, v1beta1.AnnotationRestoring)), t.name)
+}
+
 // holdsRetention reports whether the spec's retention must wait. It would delete the restored records at once.
 func (t *topic) holdsRetention(kc *v1beta1.KafkaCluster) bool {
 	wanted, isSet := t.Spec.Config[retentionMs]
@@ -31,7 +35,7 @@ func (t *topic) holdsRetention(kc *v1beta1.KafkaCluster) bool {
 
 // configDuringRestore returns spec.config with the properties that a restore has set for a while.
 func (t *topic) configDuringRestore(kc *v1beta1.KafkaCluster) v1beta1.Config {
-	isRestoring := t.actual != nil && noted(kc, v1beta1.AnnotationRestoring) == t.name
+	isRestoring := t.actual != nil && t.isRestoredInto(kc)
 	if !isRestoring && !t.holdsRetention(kc) {
 		return t.Spec.Config
 	}

@@ -41,7 +41,8 @@ func accessIn(known kafka.User) access {
 // accessOf returns the requested access that the namespace may grant, and the resources for which it may not.
 func accessOf(spec *v1beta1.KafkaUserSpec, name string, permissions tenancy.Rights) (access, []string) {
 	g := granting{name: name, permissions: permissions, given: map[kafka.ACL]bool{}}
-	for _, acl := range tenancy.Grants(spec) {
+	asked := tenancy.Grants(spec)
+	for _, acl := range slices.Concat(asked, permissions.Denials(asked)) {
 		g.grant(acl)
 	}
 	return access{acls: g.acls, quotas: quotasOf(spec.Quotas)}, g.refused

@@ -150,6 +150,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("reading KafkaUsers: %w", err)
 	}
+	s.followGroups(ctx)
 	if len(s.users)+len(s.deleted.unrevoked) > 0 || s.canDeleteLeftovers() {
 		err = reconcile.Run(ctx, s, steps)
 	}

@@ -21,6 +21,7 @@ import (
 	"koperator.dev/koperator/controllers/internal/authority"
 	"koperator.dev/koperator/controllers/internal/brake"
 	"koperator.dev/koperator/controllers/internal/tenants"
+	"koperator.dev/koperator/controllers/kafkauser/internal/groupsettings"
 	"koperator.dev/koperator/controllers/kafkauser/internal/terms"
 	"koperator.dev/koperator/internal/cluster"
 	"koperator.dev/koperator/internal/compare"
@@ -105,6 +106,8 @@ type user struct {
 	problem reconcile.Problem
 	fails   bool
 	terms   terms.Terms
+	// groups is nil unless the user declares groups, or has done so.
+	groups *groupsettings.Report
 	// overridden describes a quota that Kafka prefers to the user's; empty if there is none.
 	overridden string
 	// warnings are for the message of a ready user.
@@ -170,6 +173,7 @@ type memory struct {
 	// clientQuotas are those that Kafka last reported.
 	clientQuotas clientQuotas
 	partitions   partitionCount
+	groups       groupReports
 
 	trust      trustCache
 	namespaces tenants.Namespaces

@@ -67,6 +67,7 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 		Binding: u.Status.Binding, CredentialsIssuedAt: u.Status.CredentialsIssuedAt, SASLMechanism: u.Status.SASLMechanism, Conditions: slices.Clone(u.Status.Conditions),
 	}
 	s.publish(u, &status)
+	status.Groups = u.groupsSet()
 	status.RevocationHash = u.Status.RevocationHash
 	if u.next.revokedFor != "" && !u.locked {
 		status.RevocationHash = compare.Hash(u.next.revokedFor)
@@ -80,7 +81,7 @@ func (s *scope) status(u *user) v1beta1.KafkaUserStatus {
 			status.SASLMechanism = u.next.mechanism.String()
 		}
 	}
-	warnings := slices.Concat(u.terms.Warnings(), u.warnings, patternWarnings(&u.Spec), commonmeta.Problems("spec.secretTemplate", u.Spec.SecretTemplate))
+	warnings := slices.Concat(u.terms.Warnings(), u.warnings, patternWarnings(&u.Spec), s.denialWarnings(u), commonmeta.Problems("spec.secretTemplate", u.Spec.SecretTemplate))
 	isReady, reason, message := true, "Ready", strings.Join(warnings, "; ")
 	if class := s.withoutACLs.Class; class != "" {
 		reason = "ACLsNotEnforced"

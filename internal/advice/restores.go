@@ -17,6 +17,9 @@ func UnfinishedRestore(kc *v1beta1.KafkaCluster) string {
 	if r.Topic != "" {
 		denied = "topic " + r.Topic + " denies clients"
 	}
+	if len(r.More) > 0 {
+		denied = fmt.Sprintf("topic %s and %d more deny clients", r.Topic, len(r.More))
+	}
 	if r.Name == "" {
 		return fmt.Sprintf("%s until an interrupted restore ends: repeat its command, or run kubectl koperator restore %s -n %s --abandon", denied, kc.Name, kc.Namespace)
 	}

@@ -10,8 +10,9 @@ import (
 type Restore struct {
 	// Name is the KafkaRestore's, or empty if the restore has none.
 	Name string `json:"name,omitempty"`
-	// Topic is the one that is restored into, or empty for the whole cluster.
-	Topic string `json:"topic,omitempty"`
+	// Topic and More are restored into. Topic is empty for the whole cluster.
+	Topic string   `json:"topic,omitempty"`
+	More  []string `json:"more,omitempty"`
 	// Stops has the effect of spec.stopped, which a GitOps tool would revert.
 	Stops bool `json:"stops,omitempty"`
 }

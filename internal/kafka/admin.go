@@ -105,6 +105,12 @@ type Admin interface {
 	// Groups reads the commits and counts the members of the chosen consumer groups. If a coordinator does not answer, the rest comes
 	// with the error.
 	Groups(ctx context.Context, isChosen func(group string) bool) (map[string]*Group, error)
+	// GroupTypes reads the type of each group, such as classic or GroupTypeShare. If a broker does not answer, the rest comes with the error.
+	GroupTypes(ctx context.Context) (map[string]string, error)
+	// GroupConfigs reads the properties that are set on these groups themselves, which need not exist.
+	GroupConfigs(ctx context.Context, groups []string) (map[string]map[string]string, error)
+	// AlterGroupConfigs sets and deletes properties of groups, each group as a whole or not at all. What Kafka refuses is in the Refusals.
+	AlterGroupConfigs(ctx context.Context, changes map[string]ConfigChange) error
 	// OffsetsAt finds the first record with at least this timestamp, or LogStart or LogEnd, in each partition. A
 	// partition whose leader has changed is left out. If a broker does not answer, the rest comes with the error.
 	OffsetsAt(ctx context.Context, partitions []Partition, timestamp int64) (map[TopicPartition]Mark, error)

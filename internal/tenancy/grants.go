@@ -25,6 +25,9 @@ func grantsOf(c v1beta1.Consumption) []v1beta1.ACL {
 		acls = append(acls, allow(v1beta1.ResourceTopic, string(topic), v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))
 	}
 	acls = append(acls, allow(v1beta1.ResourceGroup, c.Group, v1beta1.OperationRead))
+	if c.DeadLetterTopic != "" {
+		acls = append(acls, allow(v1beta1.ResourceTopic, c.DeadLetterTopic, v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))
+	}
 	if c.Type != v1beta1.GroupStreams {
 		return acls
 	}
@@ -39,6 +42,21 @@ func grantsOf(c v1beta1.Consumption) []v1beta1.ACL {
 
 func allow(resource v1beta1.ResourceType, name string, operations ...v1beta1.ACLOperation) v1beta1.ACL {
 	return v1beta1.ACL{Resource: resource, Name: name, Operations: operations}
+}
+
+// Denials returns the ACLs that limit what a team has granted itself. A team may not alter its groups' properties, because Kafka writes
+// dead letters into any topic that a group names, and checks no permission.
+func (r Rights) Denials(granted []v1beta1.ACL) []v1beta1.ACL {
+	altersGroup := func(acl v1beta1.ACL) bool {
+		alters := slices.Contains(acl.Operations, v1beta1.OperationAlterConfigs) || slices.Contains(acl.Operations, v1beta1.OperationAll)
+		return alters && acl.Resource == v1beta1.ResourceGroup && acl.Permission != v1beta1.DenyOperations && r.MayGrant(acl)
+	}
+	if r.Everything || !slices.ContainsFunc(granted, altersGroup) {
+		return nil
+	}
+	denial := allow(v1beta1.ResourceGroup, "*", v1beta1.OperationAlterConfigs)
+	denial.Permission = v1beta1.DenyOperations
+	return []v1beta1.ACL{denial}
 }
 
 // Matches reports whether a name is one that the pattern stands for.
@@ -56,7 +74,11 @@ func (r Rights) Published() *v1beta1.NamespacePrefixes {
 	}
 	own := slices.Concat(r.owns, r.reads)
 	isUnrelated := func(other string) bool {
-		return !slices.ContainsFunc(own, func(prefix string) bool { return len(other) > len(prefix) && strings.HasPrefix(other, prefix) })
+		isNested := slices.ContainsFunc(own, func(prefix string) bool { return len(other) > len(prefix) && strings.HasPrefix(other, prefix) })
+		takesDeadLetters := slices.ContainsFunc(r.owns, func(prefix string) bool {
+			return strings.HasPrefix(other, DeadLetterPrefix+prefix) || strings.HasPrefix(DeadLetterPrefix+prefix, other)
+		})
+		return !isNested && !takesDeadLetters
 	}
 	return &v1beta1.NamespacePrefixes{Owns: distinct(r.owns), Reads: distinct(r.reads), Except: distinct(slices.DeleteFunc(slices.Clone(r.others), isUnrelated))}
 }

@@ -20,12 +20,15 @@ func PrefixesOf(kc *v1beta1.KafkaCluster) Prefixes {
 	return all
 }
 
-// Of returns the prefix that a name belongs to, which is the longest. It is empty if there is none.
+// Of returns the prefix that a name belongs to, which is the longest, or that of a dead-letter topic's owner. It is empty if there is none.
 func (p Prefixes) Of(name string) string {
 	for end := len(name); end > 0; end-- {
 		if strings.IndexByte(".-_", name[end-1]) >= 0 && p[name[:end]] {
 			return name[:end]
 		}
+	}
+	if source, isDeadLetters := strings.CutPrefix(name, DeadLetterPrefix); isDeadLetters && !strings.HasPrefix(source, DeadLetterPrefix) {
+		return p.Of(source)
 	}
 	return ""
 }

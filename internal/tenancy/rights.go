@@ -88,11 +88,22 @@ func (p Pattern) String() string {
 }
 
 // Owns tells whether topics, groups and transactional ids belong to the namespace.
-func (r Rights) Owns(p Pattern) bool { return r.Everything || r.covers(r.owns, p) }
+func (r Rights) Owns(p Pattern) bool {
+	return r.Everything || r.covers(r.owns, p) || r.ownsDeadLetters(p)
+}
+
+// DeadLetterPrefix begins the name of every dead-letter topic, unless the cluster has changed Kafka's default (KIP-1191).
+const DeadLetterPrefix = "dlq."
+
+// ownsDeadLetters gives dlq.NAME to the owner of NAME, unless the spec gives it to another namespace.
+func (r Rights) ownsDeadLetters(p Pattern) bool {
+	name, isDeadLetters := strings.CutPrefix(p.Name, DeadLetterPrefix)
+	return isDeadLetters && r.covers(r.owns, Pattern{name, p.Prefixed}) && !r.concernsOthers(p, 0, r.owns)
+}
 
 // Reads tells whether the namespace can read topics.
 func (r Rights) Reads(p Pattern) bool {
-	return r.Everything || r.covers(slices.Concat(r.owns, r.reads), p)
+	return r.Owns(p) || r.covers(slices.Concat(r.owns, r.reads), p)
 }
 
 // MayGrant reports whether the namespace may give a user an ACL. Deny ACLs are always permitted: they affect only that user, and an

@@ -27,7 +27,6 @@ func TestDeletedTopic(t *testing.T) {
 
 	billing.writeInvoices(t, 0, read)
 	billing.readInvoices(t, invoiceGroup, 0, read)
-	readUntil := time.Now().UTC()
 	billing.writeInvoices(t, read, deleted)
 	beforeDeletion := waitCheckpoint(t, backup).UTC()
 	c.deleteManagedTopic(t, invoiceTopic)
@@ -40,26 +39,17 @@ func TestDeletedTopic(t *testing.T) {
 	}
 
 	ours := strings.NewReplacer(
-		"docker.io/apache/kafka:4.4.0", settings.image,
-		".kafka.svc", "."+c.namespace+".svc",
 		"--topic invoices", "--topic "+invoiceTopic,
-		"--group billing", "--group "+invoiceGroup,
-		"2027-03-01T14:00:00.000Z", readUntil.Format("2006-01-02T15:04:05.000Z"),
 		"2027-03-01T14:09:00Z", beforeDeletion.Format(time.RFC3339),
 		"2027-03-01T15:10:00Z", afterLastWrite,
 		"kubectl koperator", "echo y | kubectl koperator",
 	)
-	follow := func(file string, steps ...string) {
-		page := manualPage{file, t.TempDir(), c.namespace}
-		for _, step := range steps {
-			page.run(t, ours.Replace(page.block(t, step)))
-		}
+	allowEgress(t, c.namespace, v1beta1.LabelManagedBy, "kubectl-koperator")
+	page := manualPage{"restore.md", t.TempDir(), c.namespace}
+	for _, step := range []string{"--into invoices-recent", "--delete", "14:09:00Z", "--release-retention"} {
+		page.run(t, ours.Replace(page.block(t, step)))
 	}
-	allowEgress(t, c.namespace, "app", "kafka-admin")
-	follow("tls.md", "name: admin")
-	follow("restore.md", "--into invoices-recent", "--delete", "14:09:00Z", "--reset-offsets", "--describe")
 	billing.readInvoices(t, invoiceGroup, read, deleted)
-	follow("restore.md", "kubectl delete pod")
 	for topic, want := range map[string]int{invoiceTopic: deleted, "invoices-recent": written - deleted} {
 		if got := len(c.readCommitted(t, topic)); got != want {
 			t.Errorf("%s has %d records, want %d", topic, got, want)

@@ -337,7 +337,7 @@ const (
 	// AnnotationRetentionHeld on a KafkaCluster lists the restored topics, separated by spaces, or is * for all.
 	// KafkaTopics do not change their retention.ms until `kubectl koperator restore --release-retention` removes it.
 	AnnotationRetentionHeld = "kafka.koperator.dev/retention-held"
-	// AnnotationRestoring on a KafkaCluster names the topic that a restore is producing into. Its KafkaTopic does not
+	// AnnotationRestoring on a KafkaCluster lists the topics that a restore is producing into. Their KafkaTopics do not
 	// change max.message.bytes or message.timestamp.* meanwhile.
 	AnnotationRestoring = "kafka.koperator.dev/restoring"
 )

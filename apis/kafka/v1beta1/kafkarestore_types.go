@@ -5,7 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// KafkaRestore restores a backup into an empty cluster, or one topic into a running cluster. It never overwrites
+// KafkaRestore restores a backup into an empty cluster, or some topics into a running cluster. It never overwrites
 // records.
 //
 // A whole cluster's KafkaRestore can stay in Git: it leaves a cluster with records alone, and fills a new one before
@@ -48,8 +48,9 @@ type KafkaRestoreList struct {
 // KafkaRestoreSpec defines what to restore, and where to.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.topic) || !has(self.into)",fieldPath=".into",message="into needs topic"
-// +kubebuilder:validation:XValidation:rule="!has(self.topic) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)",fieldPath=".topic",message="excludeTopics and allowEmpty apply only to a whole cluster: remove them, or topic"
-// +kubebuilder:validation:XValidation:rule="has(self.topic) == has(oldSelf.topic)",fieldPath=".topic",message="a restore cannot change between one topic and the whole cluster: create another KafkaRestore"
+// +kubebuilder:validation:XValidation:rule="!has(self.topic) && !has(self.topics) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)",fieldPath=".topic",message="excludeTopics and allowEmpty apply only to a whole cluster: remove them, or topic"
+// +kubebuilder:validation:XValidation:rule="!has(self.topic) || !has(self.topics)",fieldPath=".topics",message="set either topic or topics"
+// +kubebuilder:validation:XValidation:rule="(has(self.topic) || has(self.topics)) == (has(oldSelf.topic) || has(oldSelf.topics))",fieldPath=".topic",message="a restore cannot change between one topic and the whole cluster: create another KafkaRestore"
 type KafkaRestoreSpec struct {
 	// The KafkaCluster to restore into, in the same namespace. Immutable once the restore has reached it.
 	// +required
@@ -59,17 +60,27 @@ type KafkaRestoreSpec struct {
 	// +required
 	From RestoreSource `json:"from"`
 
-	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest.
+	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest, and for a
+	// deleted topic to the last one that has it.
 	// +kubebuilder:validation:MaxLength=40
 	// +kubebuilder:validation:XValidation:rule="self.matches('^2[0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')",message="time must be a date and time with its zone, such as 2027-03-01T14:05:00Z or 2027-03-01T15:05:00+01:00"
 	// +optional
 	Time string `json:"time,omitempty"`
 
-	// Restores only this topic, by producing its committed records. They get new offsets.
+	// Restores only these topics, by producing their committed records. The records get new offsets, and their groups
+	// resume at the same record. The restore waits until those groups have no members.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=100
+	// +listType=set
+	// +optional
+	Topics []RestoredTopic `json:"topics,omitempty"`
+
+	// Like topics, for one topic.
 	// +optional
 	Topic RestoredTopic `json:"topic,omitempty"`
 
-	// Name of the new or empty topic that `topic` is restored into. Defaults to the same name.
+	// Name of the new or empty topic that `topic` is restored into. Defaults to the same name. Under another name, no
+	// group is restored.
 	// +optional
 	Into RestoredTopic `json:"into,omitempty"`
 

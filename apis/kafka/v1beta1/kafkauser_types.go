@@ -212,18 +212,21 @@ type CredentialRotation struct {
 type TopicPattern string
 
 // GroupType is how the members of a group share records.
-// +kubebuilder:validation:Enum=Consumer;Streams
+// +kubebuilder:validation:Enum=Consumer;Share;Streams
 type GroupType string
 
 // The types of group.
 const (
 	GroupConsumer GroupType = "Consumer"
+	GroupShare    GroupType = "Share"
 	GroupStreams  GroupType = "Streams"
 )
 
 // Consumption lets a user read topics.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'Streams' || self.group.matches('^[a-zA-Z0-9._-]{1,200}$')",fieldPath=".group",message="the group of a Streams application is its application.id: use only letters, digits, '.', '_' and '-'"
+// +kubebuilder:validation:XValidation:rule="has(self.type) && self.type == 'Share' || !has(self.startAt) && !has(self.lockDurationSeconds) && !has(self.deliveryLimit) && !has(self.deadLetterTopic)",fieldPath=".type",message="startAt, lockDurationSeconds, deliveryLimit and deadLetterTopic are for a queue: set type to Share. Other consumers choose their start with auto.offset.reset"
+// +kubebuilder:validation:XValidation:rule="!self.group.endsWith('*') || !has(self.config) && (!has(self.type) || self.type != 'Share')",fieldPath=".group",message="Kafka keeps settings for one group at a time: name the group without '*'"
 type Consumption struct {
 	// Topic names. A trailing `*` matches all topics with that prefix.
 	// +kubebuilder:validation:MinItems=1
@@ -238,10 +241,46 @@ type Consumption struct {
 	// +required
 	Group string `json:"group"`
 
-	// Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
-	// grants the internal topics and transactions that begin with that ID and a hyphen.
+	// Consumer, Share for a queue, or Streams for a Kafka Streams application whose application.id is the group. Streams
+	// also grants the internal topics and transactions that begin with that ID and a hyphen. If unset, the group can
+	// have any type.
 	// +optional
 	Type GroupType `json:"type,omitempty"`
+
+	// Where a queue begins in a partition that it has not read yet. Defaults to Earliest, so that it misses no job from
+	// before its first worker.
+	// +kubebuilder:validation:Enum=Earliest;Latest
+	// +optional
+	StartAt string `json:"startAt,omitempty"`
+
+	// How long a worker may hold a job before the queue gives it to another. Kafka's default is 30, and by default it
+	// accepts 15 to 60.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=3600
+	// +optional
+	LockDurationSeconds int32 `json:"lockDurationSeconds,omitempty"`
+
+	// How often the queue delivers a job before it gives up. Kafka's default is 5, and by default it accepts 2 to 10.
+	// Needs Kafka 4.3.
+	// +kubebuilder:validation:Minimum=2
+	// +kubebuilder:validation:Maximum=25
+	// +optional
+	DeliveryLimit int32 `json:"deliveryLimit,omitempty"`
+
+	// Topic that gets a copy of each job that is rejected or reaches the delivery limit, such as dlq.pay.jobs. Create it
+	// with a KafkaTopic. The user may read it. Without one, Kafka drops such jobs. Needs Kafka 4.4.
+	// +kubebuilder:validation:MaxLength=249
+	// +kubebuilder:validation:Pattern=`^[a-zA-Z0-9._-]+$`
+	// +optional
+	DeadLetterTopic string `json:"deadLetterTopic,omitempty"`
+
+	// Other group properties, such as consumer.session.timeout.ms. Koperator does not touch those that it has not set.
+	// +kubebuilder:validation:Schemaless
+	// +kubebuilder:validation:Type=object
+	// +kubebuilder:validation:MaxProperties=32
+	// +kubebuilder:pruning:PreserveUnknownFields
+	// +optional
+	Config Config `json:"config,omitempty"`
 }
 
 // ACL allows or denies operations on a resource.
@@ -392,6 +431,12 @@ type KafkaUserStatus struct {
 	// +optional
 	Quotas *UserQuotas `json:"quotas,omitempty"`
 
+	// The group properties that Koperator has set for this user. It removes those that leave the spec.
+	// +kubebuilder:validation:MaxItems=128
+	// +listType=atomic
+	// +optional
+	Groups []GroupStatus `json:"groups,omitempty"`
+
 	// What the KafkaCluster's spec.allowedNamespaces gives to the user's namespace. Unset in the cluster's own.
 	// +optional
 	Prefixes *NamespacePrefixes `json:"prefixes,omitempty"`
@@ -406,6 +451,19 @@ type KafkaUserStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// GroupStatus names the properties that Koperator has set on a group.
+type GroupStatus struct {
+	// Name of the group.
+	// +kubebuilder:validation:MaxLength=255
+	Name string `json:"name"`
+
+	// Names of the properties.
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:items:MaxLength=255
+	// +listType=atomic
+	Properties []string `json:"properties"`
 }
 
 // NamespacePrefixes are the names that a namespace may use. Its team cannot read them from the KafkaCluster.

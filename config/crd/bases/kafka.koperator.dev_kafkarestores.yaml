@@ -45,7 +45,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          KafkaRestore restores a backup into an empty cluster, or one topic into a running cluster. It never overwrites
+          KafkaRestore restores a backup into an empty cluster, or some topics into a running cluster. It never overwrites
           records.
 
           A whole cluster's KafkaRestore can stay in Git: it leaves a cluster with records alone, and fills a new one before
@@ -221,8 +221,9 @@ spec:
                 maxLength: 512
                 type: string
               into:
-                description: Name of the new or empty topic that `topic` is restored
-                  into. Defaults to the same name.
+                description: |-
+                  Name of the new or empty topic that `topic` is restored into. Defaults to the same name. Under another name, no
+                  group is restored.
                 maxLength: 249
                 type: string
                 x-kubernetes-validations:
@@ -253,8 +254,9 @@ spec:
                 description: Waits until approvedPlan names the plan in the status.
                 type: boolean
               time:
-                description: Restores the last checkpoint at or before this time,
-                  such as 2027-03-01T14:05:00Z. Defaults to the latest.
+                description: |-
+                  Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest, and for a
+                  deleted topic to the last one that has it.
                 maxLength: 40
                 type: string
                 x-kubernetes-validations:
@@ -262,14 +264,29 @@ spec:
                     or 2027-03-01T15:05:00+01:00
                   rule: self.matches('^2[0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?(Z|[-+][0-9]{2}:[0-9]{2})$')
               topic:
-                description: Restores only this topic, by producing its committed
-                  records. They get new offsets.
+                description: Like topics, for one topic.
                 maxLength: 249
                 type: string
                 x-kubernetes-validations:
                 - message: name one topic, with only letters, digits, '.', '_' and
                     '-'
                   rule: self.matches('^[a-zA-Z0-9._-]+$')
+              topics:
+                description: |-
+                  Restores only these topics, by producing their committed records. The records get new offsets, and their groups
+                  resume at the same record. The restore waits until those groups have no members.
+                items:
+                  description: RestoredTopic is the name of one topic in Kafka.
+                  maxLength: 249
+                  type: string
+                  x-kubernetes-validations:
+                  - message: name one topic, with only letters, digits, '.', '_' and
+                      '-'
+                    rule: self.matches('^[a-zA-Z0-9._-]+$')
+                maxItems: 100
+                minItems: 1
+                type: array
+                x-kubernetes-list-type: set
             required:
             - clusterRef
             - from
@@ -281,11 +298,16 @@ spec:
             - fieldPath: .topic
               message: 'excludeTopics and allowEmpty apply only to a whole cluster:
                 remove them, or topic'
-              rule: '!has(self.topic) || !has(self.excludeTopics) && !self.?allowEmpty.orValue(false)'
+              rule: '!has(self.topic) && !has(self.topics) || !has(self.excludeTopics)
+                && !self.?allowEmpty.orValue(false)'
+            - fieldPath: .topics
+              message: set either topic or topics
+              rule: '!has(self.topic) || !has(self.topics)'
             - fieldPath: .topic
               message: 'a restore cannot change between one topic and the whole cluster:
                 create another KafkaRestore'
-              rule: has(self.topic) == has(oldSelf.topic)
+              rule: (has(self.topic) || has(self.topics)) == (has(oldSelf.topic) ||
+                has(oldSelf.topics))
           status:
             default:
               observedGeneration: -1

@@ -273,11 +273,48 @@ spec:
                 items:
                   description: Consumption lets a user read topics.
                   properties:
+                    config:
+                      description: Other group properties, such as consumer.session.timeout.ms.
+                        Koperator does not touch those that it has not set.
+                      maxProperties: 32
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    deadLetterTopic:
+                      description: |-
+                        Topic that gets a copy of each job that is rejected or reaches the delivery limit, such as dlq.pay.jobs. Create it
+                        with a KafkaTopic. The user may read it. Without one, Kafka drops such jobs. Needs Kafka 4.4.
+                      maxLength: 249
+                      pattern: ^[a-zA-Z0-9._-]+$
+                      type: string
+                    deliveryLimit:
+                      description: |-
+                        How often the queue delivers a job before it gives up. Kafka's default is 5, and by default it accepts 2 to 10.
+                        Needs Kafka 4.3.
+                      format: int32
+                      maximum: 25
+                      minimum: 2
+                      type: integer
                     group:
                       description: Consumer group (group.id). A trailing `*` matches
                         all groups with that prefix.
                       maxLength: 255
                       minLength: 1
+                      type: string
+                    lockDurationSeconds:
+                      description: |-
+                        How long a worker may hold a job before the queue gives it to another. Kafka's default is 30, and by default it
+                        accepts 15 to 60.
+                      format: int32
+                      maximum: 3600
+                      minimum: 1
+                      type: integer
+                    startAt:
+                      description: |-
+                        Where a queue begins in a partition that it has not read yet. Defaults to Earliest, so that it misses no job from
+                        before its first worker.
+                      enum:
+                      - Earliest
+                      - Latest
                       type: string
                     topics:
                       description: Topic names. A trailing `*` matches all topics
@@ -297,10 +334,12 @@ spec:
                       x-kubernetes-list-type: set
                     type:
                       description: |-
-                        Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
-                        grants the internal topics and transactions that begin with that ID and a hyphen.
+                        Consumer, Share for a queue, or Streams for a Kafka Streams application whose application.id is the group. Streams
+                        also grants the internal topics and transactions that begin with that ID and a hyphen. If unset, the group can
+                        have any type.
                       enum:
                       - Consumer
+                      - Share
                       - Streams
                       type: string
                   required:
@@ -312,6 +351,18 @@ spec:
                     message: 'the group of a Streams application is its application.id:
                       use only letters, digits, ''.'', ''_'' and ''-'''
                     rule: '!has(self.type) || self.type != ''Streams'' || self.group.matches(''^[a-zA-Z0-9._-]{1,200}$'')'
+                  - fieldPath: .type
+                    message: 'startAt, lockDurationSeconds, deliveryLimit and deadLetterTopic
+                      are for a queue: set type to Share. Other consumers choose their
+                      start with auto.offset.reset'
+                    rule: has(self.type) && self.type == 'Share' || !has(self.startAt)
+                      && !has(self.lockDurationSeconds) && !has(self.deliveryLimit)
+                      && !has(self.deadLetterTopic)
+                  - fieldPath: .group
+                    message: 'Kafka keeps settings for one group at a time: name the
+                      group without ''*'''
+                    rule: '!self.group.endsWith(''*'') || !has(self.config) && (!has(self.type)
+                      || self.type != ''Share'')'
                 maxItems: 64
                 type: array
                 x-kubernetes-list-type: atomic
@@ -583,6 +634,32 @@ spec:
                 description: When the current credentials were issued.
                 format: date-time
                 type: string
+              groups:
+                description: The group properties that Koperator has set for this
+                  user. It removes those that leave the spec.
+                items:
+                  description: GroupStatus names the properties that Koperator has
+                    set on a group.
+                  properties:
+                    name:
+                      description: Name of the group.
+                      maxLength: 255
+                      type: string
+                    properties:
+                      description: Names of the properties.
+                      items:
+                        maxLength: 255
+                        type: string
+                      maxItems: 128
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - name
+                  - properties
+                  type: object
+                maxItems: 128
+                type: array
+                x-kubernetes-list-type: atomic
               images:
                 description: The images that the kubectl plugin runs in the user's
                   namespace.

@@ -78,8 +78,14 @@ func isStopped(last, b tenancy.StorageBudget) bool {
 func StoppedPrefixes(kc *v1beta1.KafkaCluster, budgets []v1beta1.StorageBudgetStatus) (stopped []tenancy.Pattern) {
 	for _, b := range budgets {
 		for _, prefix := range b.Prefixes {
-			if b.Stopped && !containsOthers(prefix, b.Prefixes, tenancy.PrefixesOf(kc)) {
-				stopped = append(stopped, tenancy.Pattern{Name: prefix, Prefixed: true})
+			all := tenancy.PrefixesOf(kc)
+			if !b.Stopped || containsOthers(prefix, b.Prefixes, all) {
+				continue
+			}
+			stopped = append(stopped, tenancy.Pattern{Name: prefix, Prefixed: true})
+			// The brokers still write dead letters, because they are super users.
+			if deadLetters := tenancy.DeadLetterPrefix + prefix; all.Of(deadLetters) == prefix && !containsOthers(deadLetters, nil, all) {
+				stopped = append(stopped, tenancy.Pattern{Name: deadLetters, Prefixed: true})
 			}
 		}
 	}

@@ -97,7 +97,7 @@ func TestBudgetStopsATeamThatKeepsGrowing(t *testing.T) {
 				Writes: usage.Writes{{Topic: "pay.a"}: 8 << 20}, Owners: usage.OwnersOf(kc, nil, nil),
 			})
 		}
-		if isStopped := len(StoppedPrefixes(kc, status)) > 0; isStopped != (want == "stopped") {
+		if isStopped := fmt.Sprint(StoppedPrefixes(kc, status)) == "[pay.* dlq.pay.*]"; isStopped != (want == "stopped") {
 			t.Fatalf("with %d bytes, got %+v, want it %s", used, status, want)
 		}
 	}

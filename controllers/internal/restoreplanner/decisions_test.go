@@ -36,7 +36,7 @@ func TestABackupWithoutRecordsAdmitsNobody(t *testing.T) {
 
 func TestOnlyAllowedClientsCount(t *testing.T) {
 	allowed := kafka.User{ACLs: []kafka.ACL{{}}}
-	if AdmitsClients(map[string]kafka.User{desired.CruiseControlUser: allowed, Everyone: {ACLs: Denials("")}}) {
+	if AdmitsClients(map[string]kafka.User{desired.CruiseControlUser: allowed, Everyone: {ACLs: Denials()}}) {
 		t.Error("a new cluster with Cruise Control would not be locked")
 	}
 	if !AdmitsClients(map[string]kafka.User{"shop": allowed}) {

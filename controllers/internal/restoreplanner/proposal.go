@@ -38,6 +38,7 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 	}
 	a.ID = hashOf(run.Pod.UID, run.Report.Time)
 	a.Time = p.Checkpoint
+	a.Later = p.Later
 	text := p.Text
 	if !enforcesACLs {
 		text += "The cluster does not enforce ACLs: keep clients away yourself until the restore is complete.\n"
@@ -51,7 +52,7 @@ func Judge(r *v1beta1.KafkaRestore, request Request, run Run, enforcesACLs bool,
 		message := fmt.Sprintf("the checkpoint of %s %s: read status.plan, then set spec.approvedPlan to %s", format.Stamp(a.Time), why, a.ID)
 		return State{Phase: v1beta1.RestoreAwaitingApproval, Reason: task.ReasonRevokedACLs, Message: message, NeedsHelp: true, Plan: planOf(a, text)}, nil
 	}
-	if why := whyStale(r, a.Time, p.HadStalled, a.Planned); why != "" && r.Spec.ApprovedPlan != a.ID {
+	if why := whyStale(r, cmp.Or(p.Latest, a.Time), p.HadStalled, a.Planned); why != "" && r.Spec.ApprovedPlan != a.ID {
 		message := fmt.Sprintf("the checkpoint of %s %s, and later records are lost: read status.plan, then set spec.approvedPlan to %s", format.Stamp(a.Time), why, a.ID)
 		return State{Phase: v1beta1.RestoreAwaitingApproval, Reason: ReasonTooOld, Message: message, NeedsHelp: true, Plan: planOf(a, text)}, nil
 	}

@@ -1,6 +1,6 @@
 // Package restoreplanner decides each step of a KafkaRestore, and builds its Pods and its status. internal/backup has what the Pods do.
 //
-// A whole cluster gets its topics, stops, has its volumes written, and starts again. One topic is created, and its records are produced.
+// A whole cluster gets its topics, stops, has its volumes written, and starts again. Single topics are created, and their records are produced.
 // In both cases an ACL denies all clients from the first change to the last, so none sees or disturbs a partial result.
 package restoreplanner
 
@@ -33,7 +33,7 @@ type Request struct {
 // RequestOf takes the KafkaBackup that the restore names, if it does.
 func RequestOf(r *v1beta1.KafkaRestore, backup *v1beta1.KafkaBackup) (Request, error) {
 	request := Request{
-		Restore:     task.Restore{Topic: string(r.Spec.Topic), Into: IntoOf(r)},
+		Restore:     TopicsOf(r),
 		Destination: ptr.Deref(r.Spec.From.Destination, backup.Spec.Destination),
 		Template:    cmp.Or(r.Spec.PodTemplate, backup.Spec.PodTemplate),
 	}
@@ -52,18 +52,28 @@ func RequestOf(r *v1beta1.KafkaRestore, backup *v1beta1.KafkaBackup) (Request, e
 	return request, nil
 }
 
-// IntoOf returns the topic to restore into, or nothing for the whole cluster.
-func IntoOf(r *v1beta1.KafkaRestore) string { return string(cmp.Or(r.Spec.Into, r.Spec.Topic)) }
+// TopicsOf returns the topics of a restore, sorted, or none for the whole cluster.
+func TopicsOf(r *v1beta1.KafkaRestore) task.Restore {
+	if len(r.Spec.Topics) == 0 {
+		return task.Restore{Topic: string(r.Spec.Topic), Into: string(cmp.Or(r.Spec.Into, r.Spec.Topic))}
+	}
+	var names []string
+	for _, topic := range r.Spec.Topics {
+		names = append(names, string(topic))
+	}
+	slices.Sort(names)
+	return task.Restore{Topic: names[0], Into: names[0], More: names[1:]}
+}
 
 // Continues reports whether an attempt does what is requested.
 func (r Request) Continues(a *journal.Attempt) bool {
 	isSameTime := r.Time.IsZero() || r.Time.Equal(a.Asked) || r.Time.Equal(format.RoundUp(a.Time))
-	isSameTopics := a.Topic == r.Topic && a.Into == r.Into && slices.Equal(a.Exclude, r.Exclude)
+	isSameTopics := a.Topic == r.Topic && slices.Equal(a.Targets(), r.Targets()) && slices.Equal(a.Exclude, r.Exclude)
 	return a.Location == task.LocationOf(r.Destination) && isSameTopics && isSameTime
 }
 
 // IsStanding reports whether a restore fills its cluster whenever that is new.
-func IsStanding(r *v1beta1.KafkaRestore) bool { return r.Spec.Topic == "" && !r.Spec.Once }
+func IsStanding(r *v1beta1.KafkaRestore) bool { return TopicsOf(r).Topic == "" && !r.Spec.Once }
 
 // IsAwaited reports whether a restore has yet to check a cluster. No ACL may admit a client before that.
 func IsAwaited(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster) bool {
@@ -99,8 +109,11 @@ func Describe(a *journal.Attempt) string {
 	if a.Topic != "" {
 		what = fmt.Sprintf("topic %s into %s", a.Topic, a.Into)
 	}
+	const most = 5
+	if len(a.More) > 0 {
+		what = "the topics " + reconcile.List(a.Sources(), most)
+	}
 	if len(a.Exclude) > 0 {
-		const most = 5
 		what += " without " + reconcile.List(a.Exclude, most)
 	}
 	return fmt.Sprintf("%s from %s at %s", what, a.Location, format.Stamp(a.Time))

@@ -12,8 +12,9 @@ import (
 type Restored struct {
 	// At is when the records were back.
 	At time.Time `json:"at"`
-	// Topic is the one that was restored into, or empty for the whole cluster.
-	Topic string `json:"topic,omitempty"`
+	// Topic and More were restored into. Topic is empty for the whole cluster.
+	Topic string   `json:"topic,omitempty"`
+	More  []string `json:"more,omitempty"`
 	// Exclude are the topics that a whole cluster was restored without.
 	Exclude []string `json:"exclude,omitempty"`
 }
@@ -35,7 +36,7 @@ func (r Restored) String() string {
 // Covers reports whether the restore was asked to fill a topic.
 func (r Restored) Covers(topic string) bool {
 	if r.Topic != "" {
-		return r.Topic == topic
+		return r.Topic == topic || slices.Contains(r.More, topic)
 	}
 	return !slices.Contains(r.Exclude, topic)
 }

@@ -14,7 +14,7 @@ import (
 var titles = map[journal.Stage]string{
 	journal.Locked:     "denying clients until the restore is complete",
 	journal.Preparing:  "denying clients, and creating the topics",
-	journal.Producing:  "producing the records",
+	journal.Producing:  "producing the records, and restoring their groups",
 	journal.Writing:    "stopping the cluster, and writing its volumes",
 	journal.Installing: "installing the records",
 	journal.Discarding: "deleting the staged records",
@@ -110,6 +110,7 @@ func relock(a journal.Attempt) *journal.Attempt {
 	locked := Lock(a.Name)
 	locked.Topic = a.Topic
 	locked.Into = a.Into
+	locked.More = a.More
 	return locked
 }
 
@@ -117,13 +118,13 @@ func relock(a journal.Attempt) *journal.Attempt {
 func Revise(j journal.Journal, kc *v1beta1.KafkaCluster, all []v1beta1.KafkaRestore) *journal.Attempt {
 	a := j.Running
 	if note := cluster.RestoreOf(kc); a == nil && note != nil && note.Name != "" {
-		return &journal.Attempt{Name: note.Name, Restore: task.Restore{Topic: note.Topic, Into: note.Topic}, Stage: journal.Lost}
+		return &journal.Attempt{Name: note.Name, Restore: task.Restore{Topic: note.Topic, Into: note.Topic, More: note.More}, Stage: journal.Lost}
 	}
 	if a == nil || isForAnother(j, kc) {
 		return nil
 	}
 	isWanted := slices.ContainsFunc(all, func(r v1beta1.KafkaRestore) bool {
-		locksOtherTopic := a.Stage == journal.Locked && a.Into != IntoOf(&r)
+		locksOtherTopic := a.Stage == journal.Locked && !slices.Equal(a.Targets(), TopicsOf(&r).Targets())
 		return r.Name == a.Name && r.DeletionTimestamp.IsZero() && !locksOtherTopic
 	})
 	isEnding := a.Outcome != nil || a.Stage == journal.Admitting || a.Stage == journal.Ended
@@ -181,14 +182,14 @@ func Annotations(j journal.Journal, kc *v1beta1.KafkaCluster, hasPods bool) map[
 		return wanted
 	}
 	if a.Stage == journal.Admitting && a.Outcome == nil {
-		wanted[v1beta1.AnnotationRestored] = Restored{At: a.Since, Topic: a.Into, Exclude: a.Exclude}.String()
+		wanted[v1beta1.AnnotationRestored] = Restored{At: a.Since, Topic: a.Into, More: a.More, Exclude: a.Exclude}.String()
 	}
 	// Without its journal, nothing says whether the volumes are complete.
 	staysStopped := a.Stage == journal.Lost || (a.Stage == journal.Starting && hasPods)
 	stops := a.Stage.UsesVolumes() || (staysStopped && cluster.IsStoppedByRestore(kc))
-	note := cluster.Restore{Name: a.Name, Topic: a.Into, Stops: stops}
+	note := cluster.Restore{Name: a.Name, Topic: a.Into, More: a.More, Stops: stops}
 	wanted[v1beta1.AnnotationRestore] = note.String()
-	wanted[v1beta1.AnnotationRestoring] = a.Into
+	wanted[v1beta1.AnnotationRestoring] = strings.Join(a.Targets(), " ")
 	return wanted
 }
 

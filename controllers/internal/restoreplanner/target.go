@@ -23,15 +23,19 @@ import (
 // Everyone is the user in an ACL that matches all principals.
 const Everyone = "*"
 
-// Denials keep every client but the super users out of one topic, or of the whole cluster.
-func Denials(topic string) []kafka.ACL {
+// Denials keep every client but the super users out of some topics, or without any of the whole cluster.
+func Denials(topics ...string) []kafka.ACL {
 	deny := func(resource kmsg.ACLResourceType, name string) kafka.ACL {
 		return kafka.ACL{User: Everyone, Resource: resource, Name: name, Operation: kmsg.ACLOperationAll, Host: kafka.AnyHost, Denies: true}
 	}
-	if topic != "" {
-		return []kafka.ACL{deny(kmsg.ACLResourceTypeTopic, topic)}
+	if len(topics) == 0 {
+		return []kafka.ACL{deny(kmsg.ACLResourceTypeTopic, kafka.AnyName), deny(kmsg.ACLResourceTypeGroup, kafka.AnyName)}
 	}
-	return []kafka.ACL{deny(kmsg.ACLResourceTypeTopic, kafka.AnyName), deny(kmsg.ACLResourceTypeGroup, kafka.AnyName)}
+	var denials []kafka.ACL
+	for _, topic := range topics {
+		denials = append(denials, deny(kmsg.ACLResourceTypeTopic, topic))
+	}
+	return denials
 }
 
 // AdmitsClients is false for a new cluster, because Kafka denies whatever no ACL allows.
@@ -44,11 +48,11 @@ func AdmitsClients(users map[string]kafka.User) bool {
 	return false
 }
 
-// Targets returns the partitions that must be empty for a restore into one topic, or into the whole cluster.
-func Targets(all []kafka.Partition, topic string) []kafka.Partition {
+// Targets returns the partitions that must be empty for a restore into some topics, or into the whole cluster.
+func Targets(all []kafka.Partition, topics ...string) []kafka.Partition {
 	return slices.DeleteFunc(slices.Clone(all), func(p kafka.Partition) bool {
-		if topic != "" {
-			return p.Topic != topic
+		if len(topics) > 0 {
+			return !slices.Contains(topics, p.Topic)
 		}
 		return !task.Selection{}.Has(p.Topic)
 	})
@@ -77,7 +81,7 @@ func Written(ends map[kafka.TopicPartition]kafka.Mark) []string {
 // Occupied is the state of a restore whose target has records in these topics.
 func Occupied(r *v1beta1.KafkaRestore, kc *v1beta1.KafkaCluster, j journal.Journal, topics []string) State {
 	origin := originOf(j, kc)
-	refused := State{Phase: v1beta1.RestoreFailed, Reason: task.ReasonRefused, Message: targetplan.HasRecords(task.Restore{Topic: string(r.Spec.Topic)}, topics)}
+	refused := State{Phase: v1beta1.RestoreFailed, Reason: task.ReasonRefused, Message: targetplan.HasRecords(TopicsOf(r), topics)}
 	switch {
 	case !IsStanding(r):
 		return refused

@@ -35,7 +35,7 @@ func TestEveryFormatIsRestored(t *testing.T) {
 			t.Errorf("format %d gives\n%s\nwant\n%s", version, got, want)
 		}
 		p := targetplan.New(job.Checkpoint, task.Restore{}, nil, targetplan.Target{Brokers: 1})
-		if got := fmt.Sprint(targetplan.Groups(job.Checkpoint), p.Held, p.Topics[1].Config["cleanup.policy"]); got != "[{billing [{orders 0 4 }] false}] map[orders:172800000]compact" {
+		if got := fmt.Sprint(targetplan.PositionsOf(job.Checkpoint, task.Restore{}).Groups, p.Held, p.Topics[1].Config["cleanup.policy"]); got != "[{billing [{orders 0 4  0}] false}] map[orders:172800000]compact" {
 			t.Errorf("format %d has the groups and settings %s", version, got)
 		}
 	}

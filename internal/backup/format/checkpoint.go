@@ -19,6 +19,12 @@ type Checkpoint struct {
 	Groups []Group   `json:"groups,omitempty"`
 	ACLs   []ACL     `json:"acls,omitempty"`
 	Quotas []Quota   `json:"quotas,omitempty"`
+	// Queues are the share groups, and GroupSettings the properties that are set on groups of any type. Checkpoints of v0.8.0 or
+	// earlier have neither, so two fields tell an empty list from an unknown one.
+	Queues           []Group                      `json:"queues,omitempty"`
+	GroupSettings    map[string]map[string]string `json:"groupSettings,omitempty"`
+	HasQueues        bool                         `json:"hasQueues,omitempty"`
+	HasGroupSettings bool                         `json:"hasGroupSettings,omitempty"`
 	// CAs are the fingerprints of the CA certificates that the cluster trusted.
 	CAs []string `json:"cas,omitempty"`
 	// MetadataOffset is the high watermark of Kafka's metadata log, or an earlier one.
@@ -97,8 +103,11 @@ type Group struct {
 type Offset struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
-	Offset    int64  `json:"offset"`
-	Metadata  string `json:"metadata,omitempty"`
+	// Offset is, for a queue, that of its first unfinished record, or -1 if it has finished none.
+	Offset   int64  `json:"offset"`
+	Metadata string `json:"metadata,omitempty"`
+	// Pending counts a queue's unfinished records.
+	Pending int64 `json:"pending,omitempty"`
 }
 
 // ACL has the numbers of Kafka's protocol.

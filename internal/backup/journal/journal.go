@@ -94,10 +94,11 @@ type Attempt struct {
 	// Replans means that the attempt only cleans up for a new plan.
 	Replans bool `json:",omitempty"`
 	// These are those of task.Proposal.
-	Held, Suspended map[string]string
-	Owner           format.Owner `json:",omitzero"`
-	Lacks           string       `json:",omitempty"`
-	Undo            *task.Undo   `json:",omitempty"`
+	Held      map[string]string
+	Suspended map[string]map[string]string `json:"SuspendedByTopic,omitempty"`
+	Owner     format.Owner                 `json:",omitzero"`
+	Lacks     string                       `json:",omitempty"`
+	Undo      *task.Undo                   `json:",omitempty"`
 	// Outcome is set if the attempt ends early.
 	Outcome *Outcome `json:",omitempty"`
 }

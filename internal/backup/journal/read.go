@@ -11,6 +11,9 @@ func Read(packed []byte, brokers []int32) (j Journal, _ error) {
 	if err := format.Unpack(packed, &j); err != nil || j.Running == nil {
 		return j, err
 	}
+	if err := readSuspended(packed, j.Running); err != nil {
+		return j, err
+	}
 	// v0.6.0 had no KafkaRestores. Its kubectl plugin ran a restore itself, and stored no name, stage or brokers.
 	a := j.Running
 	a.IsUnclaimed = a.Name == "" && a.Outcome == nil
@@ -42,4 +45,18 @@ func stageOfStep(packed []byte, topic string) (Stage, error) {
 		return "", errors.New("it has an unknown step")
 	}
 	return stages[step], nil
+}
+
+// readSuspended converts the settings in a journal of v0.8.0 or earlier, which restored one topic at a time.
+func readSuspended(packed []byte, a *Attempt) error {
+	var stored struct {
+		Running struct{ Suspended map[string]string }
+	}
+	if err := format.Unpack(packed, &stored); err != nil {
+		return err
+	}
+	if len(stored.Running.Suspended) > 0 {
+		a.Suspended = map[string]map[string]string{a.Into: stored.Running.Suspended}
+	}
+	return nil
 }

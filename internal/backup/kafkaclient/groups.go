@@ -6,22 +6,46 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/kafka"
 )
 
 const groupsPerRequest = 200
 
-// Groups reads every consumer group's offsets in the selected topics.
-func (c *Client) Groups(ctx context.Context, isSelected func(topic string) bool) (groups []format.Group, _ error) {
+// GroupNames are by what a group stores.
+type GroupNames struct {
+	Committers, Queues []string
+	// Active have members.
+	Active []string
+}
+
+// ListGroups names the groups whose coordinators are online.
+func (c *Client) ListGroups(ctx context.Context) (names GroupNames, _ error) {
 	listed, err := c.Admin.ListGroups(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("listing consumer groups: %w", err)
+		return names, fmt.Errorf("listing consumer groups: %w", err)
 	}
-	for names := range slices.Chunk(listed.Groups(), groupsPerRequest) {
+	for _, g := range listed.Sorted() {
+		if strings.EqualFold(g.GroupType, kafka.GroupTypeShare) {
+			names.Queues = append(names.Queues, g.Group)
+		} else {
+			names.Committers = append(names.Committers, g.Group)
+		}
+		if g.State != "Empty" && g.State != "Dead" {
+			names.Active = append(names.Active, g.Group)
+		}
+	}
+	return names, nil
+}
+
+// Groups reads the offsets of consumer groups in the selected topics.
+func (c *Client) Groups(ctx context.Context, all []string, isSelected func(topic string) bool) (groups []format.Group, _ error) {
+	for names := range slices.Chunk(all, groupsPerRequest) {
 		fetched := c.Admin.FetchManyOffsets(ctx, names...)
 		for _, name := range names {
 			group, err := groupOf(name, fetched[name], isSelected)
@@ -91,10 +115,17 @@ func (c *Client) Commit(ctx context.Context, group format.Group) error {
 	}
 	err := c.Admin.CommitAllOffsets(ctx, group.Name, offsets)
 	if errors.Is(err, kerr.UnknownMemberID) {
-		return fmt.Errorf("group %s has members that ACLs do not keep out, such as super users: stop them, so that its offsets can be restored", group.Name)
+		return hasMembers(group.Name)
 	}
 	if err != nil {
 		return fmt.Errorf("committing the offsets of group %s: %w", group.Name, err)
 	}
 	return nil
+}
+
+// ErrHasMembers means that Kafka takes a group's positions only once its members have stopped.
+var ErrHasMembers = errors.New("stop its consumers, so that its positions can be restored")
+
+func hasMembers(group string) error {
+	return fmt.Errorf("group %s has members: %w", group, ErrHasMembers)
 }

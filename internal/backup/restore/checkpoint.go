@@ -21,6 +21,9 @@ func Open(ctx context.Context, destination store.Reader, request task.Restore) (
 	if err != nil {
 		return nil, err
 	}
+	if len(request.Later) > 0 {
+		return r, r.openEach(ctx, destination, request.Later)
+	}
 	return r, targetplan.Exclude(r.Checkpoint, request.Exclude)
 }
 
@@ -29,7 +32,7 @@ func open(ctx context.Context, destination store.Reader, request task.Restore) (
 	if unreadable, is := errors.AsType[*archive.UnreadableError](err); is {
 		return nil, fmt.Errorf("%w. %s", err, targetplan.AdviceOnDamage(request, nil, unreadable.Earlier, time.Time{}))
 	}
-	return &Restore{Restore: request, Point: point}, err
+	return &Restore{Restore: request, Point: point, latest: point}, err
 }
 
 // obstacle is an error that only a user's choice resolves.
@@ -45,6 +48,11 @@ func Choose(ctx context.Context, destination store.Reader, request task.Restore)
 	r.losses, totalLoss, err = r.Losses(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if request.Time.IsZero() {
+		if isDeleted, err := r.findDeleted(ctx, destination); isDeleted || err != nil {
+			return r, err
+		}
 	}
 	r.isEmpty = targetplan.HasNoRecords(r.Checkpoint)
 	if request.Time.IsZero() && !r.IsOrigin {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"golang.org/x/sync/errgroup"
 
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/targetplan"
@@ -17,14 +16,7 @@ func (r *Restore) Finish(ctx context.Context) error {
 	if err := r.await(ctx, patience, func() error { return r.checkLogs(ctx) }); err != nil {
 		return err
 	}
-	groups := targetplan.Groups(r.Checkpoint)
-	r.Say("committing the offsets of the groups (%d)", len(groups))
-	var commits errgroup.Group
-	commits.SetLimit(16)
-	for _, group := range groups {
-		commits.Go(func() error { return r.await(ctx, patience, func() error { return r.Kafka.Commit(ctx, group) }) })
-	}
-	if err := commits.Wait(); err != nil {
+	if err := r.restoreGroups(ctx, targetplan.PositionsOf(r.Checkpoint, r.Restore)); err != nil {
 		return err
 	}
 	existing, err := r.Kafka.Quotas(ctx)

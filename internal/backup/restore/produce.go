@@ -3,7 +3,9 @@ package restore
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -25,6 +27,8 @@ type source struct {
 	open    batch.Transactions
 	// count is the committed records so far. The first skip of them are already in the target.
 	count, skip int64
+	// positions are those of groups that no record has reached yet, in ascending order.
+	positions []*int64
 
 	target     *kafkaclient.Appender
 	unsent     []batch.Record
@@ -48,49 +52,79 @@ func (s sizeByCodec) commonest() kgo.CompressionCodec {
 	return codecs[slices.Index(known, slices.Max(known))]
 }
 
-// Produce writes one topic's committed records into the prepared topic. No client can write to it, so each partition's end offset
-// says where an interrupted attempt has stopped.
+// Produce writes the committed records into the prepared topics, and moves their groups to the same records. No client can write to the
+// topics, so each partition's end offset says where an interrupted attempt has stopped.
 func (r *Restore) Produce(ctx context.Context, progress func(done, total int64)) error {
 	topics := targetplan.Sources(r.Checkpoint, r.Restore)
-	if len(topics) == 0 {
-		return fmt.Errorf("the checkpoint has no topic %s", r.Topic)
+	if len(topics) < len(r.Sources()) {
+		return fmt.Errorf("the checkpoint lacks one of the topics %s", strings.Join(r.Sources(), ", "))
 	}
-	topic := topics[0]
-	sources, size, err := r.findAborted(ctx, topic)
+	sources, sizes := make([][]*source, len(topics)), make([]sizeByCodec, len(topics))
+	var total, finished int64
+	for i, topic := range topics {
+		var err error
+		if sources[i], sizes[i], err = r.findAborted(ctx, topic); err != nil {
+			return err
+		}
+		total += sizes[i].total()
+	}
+	positions := targetplan.PositionsOf(r.Checkpoint, r.Restore)
+	for i, topic := range topics {
+		for partition, offsets := range positions.In(topic.Name) {
+			sources[i][partition].positions = offsets
+		}
+		report := func(done int64) { progress(min(finished+done, total), total) }
+		if err := r.produceTopic(ctx, topic, sources[i], sizes[i].commonest(), report); err != nil {
+			return err
+		}
+		finished += sizes[i].total()
+	}
+	return r.restoreGroups(ctx, positions)
+}
+
+func (r *Restore) produceTopic(ctx context.Context, topic format.Topic, sources []*source, codec kgo.CompressionCodec, progress func(done int64)) error {
+	name := r.TargetOf(topic.Name)
+	target, err := r.readInto(ctx, name, len(sources))
 	if err != nil {
 		return err
 	}
-	target, err := r.readInto(ctx, len(sources))
-	if err != nil {
+	if err := r.connect(ctx, sources, target, codec); err != nil {
 		return err
 	}
-	if err := r.connect(ctx, sources, target, size.commonest()); err != nil {
+	if err := r.produce(ctx, topic, sources, progress); err != nil {
 		return err
 	}
-	if err := r.produce(ctx, topic, sources, func(done int64) { progress(min(done, size.total()), size.total()) }); err != nil {
-		return err
-	}
-	if target, err = r.readInto(ctx, len(sources)); err != nil {
+	if target, err = r.readInto(ctx, name, len(sources)); err != nil {
 		return err
 	}
 	for i, s := range sources {
 		if end := target.Partitions[i].End; end != s.count {
-			return fmt.Errorf("%s-%d has %d records instead of %d, so another client has written to it: delete the topic, and restore it again", r.Into, i, end, s.count)
+			return fmt.Errorf("%s-%d has %d records instead of %d, so another client has written to it: delete the topic, and restore it again", name, i, end, s.count)
 		}
+		s.translate(math.MaxInt64)
 	}
 	return nil
 }
 
-func (r *Restore) readInto(ctx context.Context, partitions int) (target kafkaclient.Topic, _ error) {
+// translate gives the next record's new offset to the positions up to its old one.
+func (s *source) translate(old int64) {
+	for len(s.positions) > 0 && *s.positions[0] <= old {
+		*s.positions[0] = s.count
+		s.positions = s.positions[1:]
+	}
+}
+
+func (r *Restore) readInto(ctx context.Context, name string, partitions int) (target kafkaclient.Topic, _ error) {
 	err := r.await(ctx, time.Minute, func() error {
 		m, err := r.readLogs(ctx)
 		if err != nil {
 			return err
 		}
-		if len(m.Topics) == 0 || len(m.Topics[0].Partitions) < partitions {
-			return fmt.Errorf("topic %s does not exist with %d partitions", r.Into, partitions)
+		i := slices.IndexFunc(m.Topics, func(t kafkaclient.Topic) bool { return t.Name == name })
+		if i < 0 || len(m.Topics[i].Partitions) < partitions {
+			return fmt.Errorf("topic %s does not exist with %d partitions", name, partitions)
 		}
-		target = m.Topics[0]
+		target = m.Topics[i]
 		return nil
 	})
 	return target, err
@@ -101,7 +135,7 @@ func (r *Restore) findAborted(ctx context.Context, topic format.Topic) (sources 
 	for range topic.Partitions {
 		sources = append(sources, &source{aborted: map[int64]bool{}, open: batch.Transactions{}})
 	}
-	err := r.Archive.Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
+	err := r.archiveOf(topic.Name).Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
 		for _, p := range pieces {
 			for _, b := range p.Batches {
 				if !b.IsControl() {
@@ -153,7 +187,7 @@ const (
 
 func (r *Restore) produce(ctx context.Context, topic format.Topic, sources []*source, progress func(done int64)) error {
 	var done int64
-	return r.Archive.Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
+	return r.archiveOf(topic.Name).Replay(ctx, archive.RangesOf(topic), "", func(_ store.File, pieces []archive.Piece) error {
 		progress(done)
 		byPartition := map[int32][]archive.Piece{}
 		for _, p := range pieces {
@@ -192,6 +226,7 @@ func (s *source) emit(ctx context.Context, pieces []archive.Piece) error {
 
 func (s *source) add(ctx context.Context, records []batch.Record) error {
 	for _, record := range records {
+		s.translate(record.Offset)
 		s.count++
 		if s.count <= s.skip {
 			continue

@@ -25,7 +25,7 @@ import (
 // ErrRefused means that the target is unsuitable, and was not changed.
 var ErrRefused = errors.New("refused")
 
-// Restore is one checkpoint and its target.
+// Restore is a checkpoint and its target.
 type Restore struct {
 	task.Restore
 	archive.Point
@@ -39,11 +39,14 @@ type Restore struct {
 	// losses and isEmpty are set by Choose.
 	losses  []ledger.Loss
 	isEmpty bool
+	// points has the checkpoint of each topic, if they differ. Checkpoint then merges them, and latest is the backup's last.
+	points map[string]archive.Point
+	latest archive.Point
 }
 
 func (r *Restore) plan(ctx context.Context) (*targetplan.Plan, error) {
 	r.Say("reading the backup's indexes")
-	sizes, err := r.Archive.Sizes(ctx, archive.RangesOf(targetplan.Sources(r.Checkpoint, r.Restore)...))
+	sizes, err := r.sizes(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -68,6 +71,10 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 		p.Refusals = append(p.Refusals, err.Error())
 	}
 	p.AddLosses(r.losses)
+	p.Notes = append(p.Notes, r.describePoints()...)
+	if err := r.checkGroupSettings(ctx, p); err != nil {
+		return nil, err
+	}
 	if r.IsOrigin {
 		p.Notes = append(p.Notes, "The last cluster was restored from this checkpoint, and has none of its own, so the records written to it are lost")
 	}
@@ -76,7 +83,7 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 	}
 	hadStalled := false
 	if r.Time.IsZero() && !r.IsOrigin {
-		if hadStalled, err = r.HadStalled(ctx); err != nil {
+		if hadStalled, err = r.latest.HadStalled(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -88,10 +95,15 @@ func (r *Restore) Propose(ctx context.Context) (*task.Proposal, error) {
 		return nil, err
 	}
 	text := p.Describe(format.Stamp(r.Checkpoint.Time), r.Window.String())
-	return &task.Proposal{
+	proposal := &task.Proposal{
 		Checkpoint: r.Checkpoint.Time, Text: text, Refusals: p.Refusals, IsEmpty: r.isEmpty && r.Time.IsZero(), Owner: r.Checkpoint.Owner, Lacks: p.Lacks(),
 		Held: p.Held, DefaultRetention: p.DefaultRetention(), Suspended: p.Suspended, Undo: p.Undo(), HadStalled: hadStalled, Access: access,
-	}, nil
+		Later: r.Later,
+	}
+	if len(r.points) > 0 {
+		proposal.Latest = r.latest.Checkpoint.Time
+	}
+	return proposal, nil
 }
 
 func (r *Restore) addAccess(ctx context.Context, p *targetplan.Plan) (task.Access, error) {

@@ -20,7 +20,7 @@ func (r *Restore) concerns(topic string) bool {
 	if r.Topic == "" {
 		return task.Selection{}.Has(topic)
 	}
-	return topic == r.Into
+	return slices.Contains(r.Targets(), topic)
 }
 
 // readLogs returns the topics with their settings and offsets. It fails while a partition is offline.
@@ -59,13 +59,12 @@ func (r *Restore) readTarget(ctx context.Context) (targetplan.Target, error) {
 	if target.Defaults, err = r.readDefaults(ctx); err != nil {
 		return target, err
 	}
-	if r.Topic == "" {
-		groups, err := r.Kafka.Admin.ListGroups(ctx)
-		if err != nil {
-			return target, fmt.Errorf("listing consumer groups: %w", err)
-		}
-		target.Groups = groups.Groups()
+	groups, err := r.Kafka.ListGroups(ctx)
+	if err != nil {
+		return target, err
 	}
+	target.Groups = slices.Concat(groups.Committers, groups.Queues)
+	target.Active = groups.Active
 	target.Volumes, err = r.readVolumes(ctx)
 	return target, err
 }

@@ -43,6 +43,7 @@ func startRealFor(t testing.TB, gigabytes bool, volume string, dirs int, brokers
 	k.Start(k.AddController(0, true).ID)
 	for _, id := range brokers {
 		k.Configure(k.AddBroker(id, fmt.Sprint("rack-", id), dirs), fmt.Sprintf("offsets.topic.replication.factor=%d\ntransaction.state.log.replication.factor=%[1]d\n", len(brokers))+
+			"share.coordinator.state.topic.replication.factor=1\nshare.coordinator.state.topic.min.isr=1\nshare.coordinator.state.topic.num.partitions=1\n"+
 			"transaction.state.log.num.partitions=1\ntransaction.state.log.min.isr=1\nlog.cleaner.backoff.ms=200\ngroup.initial.rebalance.delay.ms=0\n")
 		k.Start(id)
 	}

@@ -80,24 +80,3 @@ func (b diskBrake) undo(q format.Quota) format.Quota {
 	}
 	return q
 }
-
-// Groups returns the offsets to commit. None is beyond its partition's end, where a consumer would reset it.
-func Groups(c *format.Checkpoint) (groups []format.Group) {
-	partitions := map[string][]format.Partition{}
-	for _, t := range c.Topics {
-		partitions[t.Name] = t.Partitions
-	}
-	for _, g := range c.Groups {
-		restored := format.Group{Name: g.Name}
-		for _, o := range g.Offsets {
-			if o.Partition >= 0 && int(o.Partition) < len(partitions[o.Topic]) {
-				o.Offset = min(o.Offset, partitions[o.Topic][o.Partition].End)
-				restored.Offsets = append(restored.Offsets, o)
-			}
-		}
-		if len(restored.Offsets) > 0 {
-			groups = append(groups, restored)
-		}
-	}
-	return groups
-}

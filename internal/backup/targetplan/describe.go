@@ -45,8 +45,9 @@ func (p *Plan) addNotes() {
 		p.Notes = append(p.Notes, "These topics and their group offsets are left out: "+listOf(p.request.Exclude))
 	}
 	var stale []string
-	for _, g := range p.checkpoint.Groups {
-		if g.Stale && p.isWholeCluster() {
+	for _, g := range slices.Concat(p.checkpoint.Groups, p.checkpoint.Queues) {
+		isConcerned := p.isWholeCluster() || slices.ContainsFunc(g.Offsets, func(o format.Offset) bool { return p.request.Includes(o.Topic) })
+		if g.Stale && isConcerned {
 			stale = append(stale, g.Name)
 		}
 	}
@@ -54,7 +55,7 @@ func (p *Plan) addNotes() {
 		p.Notes = append(p.Notes, "These groups' coordinator was offline at this checkpoint, so they get earlier offsets: "+listOf(stale))
 	}
 	for _, acl := range p.checkpoint.ACLs {
-		if locksTopic(acl) && (p.isWholeCluster() || acl.ResourceName == p.request.Topic) {
+		if locksTopic(acl) && p.request.Includes(acl.ResourceName) {
 			p.Notes = append(p.Notes, fmt.Sprintf("Topic %s denied every user at this checkpoint, as during a restore, so neither it nor that ACL is restored", acl.ResourceName))
 		}
 	}
@@ -67,7 +68,7 @@ func (p *Plan) addNotes() {
 func (p *Plan) AddLosses(losses []ledger.Loss) {
 	var deletions []string
 	for _, l := range losses {
-		isRequested := p.isWholeCluster() || l.Topic == "" || l.Topic == p.request.Topic
+		isRequested := l.Topic == "" || p.request.Includes(l.Topic)
 		if !isRequested || slices.Contains(p.request.Exclude, l.Topic) {
 			continue
 		}
@@ -134,7 +135,7 @@ func (p *Plan) Describe(checkpoint, window string) string {
 	say("Topics:      %s", listOf(names))
 	say("Partitions:  %d, with %s of records (%s with all replicas)", partitions, units.FormatBytes(once), units.FormatBytes(replicated))
 	if p.isWholeCluster() {
-		say("Groups:      %d", len(Groups(p.checkpoint)))
+		say("Groups:      %d", len(PositionsOf(p.checkpoint, p.request).names()))
 		say("ACLs:        %d", p.countACLs())
 		say("Quotas:      %d", len(Quotas(p.checkpoint, nil)))
 		say("\nThe cluster stops while its volumes are written, and clients are denied until the restore is complete.")
@@ -144,8 +145,11 @@ func (p *Plan) Describe(checkpoint, window string) string {
 		}
 		say("%s", strings.Join(p.adviceForClients(), "\n"))
 	} else {
-		say("\nThe committed records of %s are produced into %s, which denies clients meanwhile. The cluster keeps running.", p.request.Topic, names[0])
-		say("The records get NEW OFFSETS, so no group offsets or ACLs are restored.")
+		say("\nThe committed records of %s are produced into %s. Clients are denied there meanwhile, and the cluster keeps running.", listOf(p.request.Sources()), listOf(p.request.Targets()))
+		say("The records get NEW OFFSETS, and no ACLs are restored.")
+	}
+	for _, line := range p.describeGroups() {
+		say("%s", line)
 	}
 	for _, note := range p.Notes {
 		say("%s.", note)

@@ -25,8 +25,10 @@ type Target struct {
 	// Defaults are the effective properties of a new topic.
 	Defaults map[string]string
 	Volumes  []Volume
-	// Groups have members or offsets, and CAs are the fingerprints of the CA certificates.
-	Groups, CAs []string
+	// Groups have members or offsets, and Active have members.
+	Groups, Active []string
+	// CAs are the fingerprints of the CA certificates.
+	CAs []string
 }
 
 // Volume is a broker's log directory.
@@ -54,7 +56,8 @@ type Topic struct {
 type Plan struct {
 	Topics []Topic
 	// Held and Suspended are those of task.Proposal.
-	Held, Suspended map[string]string
+	Held            map[string]string
+	Suspended       map[string]map[string]string
 	Notes, Refusals []string
 
 	checkpoint *format.Checkpoint
@@ -138,7 +141,7 @@ func AdviceOnDamage(request task.Restore, topics []string, before, after time.Ti
 
 // Sources returns the topics of a checkpoint that a request is about.
 func Sources(c *format.Checkpoint, request task.Restore) []format.Topic {
-	return slices.DeleteFunc(slices.Clone(c.Topics), func(t format.Topic) bool { return request.Topic != "" && t.Name != request.Topic })
+	return slices.DeleteFunc(slices.Clone(c.Topics), func(t format.Topic) bool { return !request.Includes(t.Name) })
 }
 
 // Exclude removes topics from a checkpoint.
@@ -153,7 +156,7 @@ func Exclude(c *format.Checkpoint, names []string) error {
 }
 
 func New(c *format.Checkpoint, request task.Restore, sizes map[format.Stream]int64, target Target) *Plan {
-	p := &Plan{Held: map[string]string{}, Suspended: map[string]string{}, checkpoint: c, request: request, target: target}
+	p := &Plan{Held: map[string]string{}, Suspended: map[string]map[string]string{}, checkpoint: c, request: request, target: target}
 	for _, source := range Sources(c, request) {
 		p.addTopic(source, sizes, target)
 	}
@@ -170,7 +173,7 @@ func (p *Plan) refuse(text string, args ...any) {
 }
 
 func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, target Target) {
-	t := Topic{Source: source, Name: cmp.Or(p.request.Into, source.Name), ReplicationFactor: int16(min(int(source.ReplicationFactor), target.Brokers))}
+	t := Topic{Source: source, Name: p.request.TargetOf(source.Name), ReplicationFactor: int16(min(int(source.ReplicationFactor), target.Brokers))}
 	for i := range source.Partitions {
 		t.Sizes = append(t.Sizes, sizes[source.Stream(i)])
 	}
@@ -188,8 +191,9 @@ func (p *Plan) addTopic(source format.Topic, sizes map[format.Stream]int64, targ
 		p.Held[t.Name], t.Config[format.RetentionMs] = own[format.RetentionMs], format.Unlimited
 	}
 	if !p.isWholeCluster() {
+		p.Suspended[t.Name] = map[string]string{}
 		for key, value := range AnyRecord {
-			p.Suspended[key], t.Config[key] = own[key], value
+			p.Suspended[t.Name][key], t.Config[key] = own[key], value
 		}
 	}
 	p.Topics = append(p.Topics, t)
@@ -226,18 +230,37 @@ func (p *Plan) checkTopics(target Target) {
 			used = append(used, name)
 		}
 	}
-	switch {
-	case len(p.Topics) == 0 && p.isWholeCluster():
+	if p.isWholeCluster() && len(p.Topics) == 0 {
 		p.refuse("this checkpoint has no topics: choose an earlier one with %s", timeSetting)
-	case len(p.Topics) == 0:
-		p.refuse("this checkpoint has no topic %s: if it was deleted, choose an earlier one with %s. Otherwise check the KafkaBackup's topics and excludeTopics", p.request.Topic, timeSetting)
-	case !p.isWholeCluster() && !slices.ContainsFunc(p.Topics[0].Source.Partitions, func(p format.Partition) bool { return !p.IsEmpty() }):
-		p.refuse("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with %s", p.request.Topic, timeSetting)
-	case p.isWholeCluster() && len(used) > 0:
-		p.refuse("%s", HasRecords(p.request, used))
-	case !p.isWholeCluster() && hasRecords(p.Topics[0].Name):
-		p.refuse("%s", HasRecords(p.request, []string{p.Topics[0].Name}))
+		return
 	}
+	for _, name := range p.request.Sources() {
+		if why := p.whyNothingToRestore(name); why != "" {
+			p.refuse("%s", why)
+			return
+		}
+	}
+	if !p.isWholeCluster() {
+		used = slices.DeleteFunc(used, func(name string) bool { return !slices.Contains(p.request.Targets(), name) })
+	}
+	if len(used) > 0 {
+		p.refuse("%s", HasRecords(p.request, used))
+	}
+}
+
+// whyNothingToRestore accepts an empty topic beside others that have records, such as a queue's dead letters.
+func (p *Plan) whyNothingToRestore(name string) string {
+	if !slices.ContainsFunc(p.Topics, func(t Topic) bool { return t.Source.Name == name }) {
+		return fmt.Sprintf("this checkpoint has no topic %s: if it was deleted, choose an earlier one with %s. Otherwise check the KafkaBackup's topics and excludeTopics", name, timeSetting)
+	}
+	if !slices.ContainsFunc(p.Topics, func(t Topic) bool { return holdsRecords(t.Source) }) {
+		return fmt.Sprintf("topic %s is empty at this checkpoint: if it was deleted and created again, choose an earlier one with %s", name, timeSetting)
+	}
+	return ""
+}
+
+func holdsRecords(t format.Topic) bool {
+	return slices.ContainsFunc(t.Partitions, func(p format.Partition) bool { return !p.IsEmpty() })
 }
 
 // HasRecords is the refusal of a target in which these topics have been written to.

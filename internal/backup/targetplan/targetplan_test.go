@@ -68,7 +68,7 @@ func TestAProducedTopicAcceptsAnyTimestampUntilItIsComplete(t *testing.T) {
 	if got := p.Topics[0].Config; !maps.Equal(got, config{kind: "CreateTime", before: unlimited, after: unlimited, "retention.ms": "-1", "max.message.bytes": "1073741824"}) {
 		t.Errorf("meanwhile: %v", got)
 	}
-	if !maps.Equal(p.Suspended, config{kind: "LogAppendTime", before: "", after: "7", "max.message.bytes": ""}) {
+	if !maps.Equal(p.Suspended[p.Topics[0].Name], config{kind: "LogAppendTime", before: "", after: "7", "max.message.bytes": ""}) {
 		t.Errorf("afterwards: %v", p.Suspended)
 	}
 }
@@ -140,7 +140,7 @@ func TestWhatTheOldClusterManagedIsNotRestored(t *testing.T) {
 		t.Errorf("quotas behind the disk brake: %+v", got)
 	}
 	c.Groups = []format.Group{{Name: "g", Offsets: []format.Offset{{Topic: "a", Offset: 15}, {Topic: "a", Partition: 1, Offset: 15}, {Topic: "a", Partition: 2}, {Topic: "gone"}}}}
-	if got := targetplan.Groups(c)[0].Offsets; !reflect.DeepEqual(got, []format.Offset{{Topic: "a", Offset: 10}, {Topic: "a", Partition: 1, Offset: 15}}) {
+	if got := targetplan.PositionsOf(c, task.Restore{}).Groups[0].Offsets; !reflect.DeepEqual(got, []format.Offset{{Topic: "a", Offset: 10}, {Topic: "a", Partition: 1, Offset: 15}}) {
 		t.Errorf("offsets: %+v", got)
 	}
 }

@@ -121,10 +121,13 @@ type Source struct {
 
 // Proposal is the plan of a restore.
 type Proposal struct {
-	// Checkpoint is the time of the chosen checkpoint.
-	Checkpoint time.Time `json:"checkpoint"`
-	Text       string    `json:"text"`
-	Refusals   []string  `json:"refusals,omitempty"`
+	// Checkpoint is the time of the chosen checkpoint, and Later is that of Restore.
+	Checkpoint time.Time            `json:"checkpoint"`
+	Later      map[string]time.Time `json:"later,omitempty"`
+	// Latest is the backup's latest checkpoint, if an earlier one was chosen for a deleted topic.
+	Latest   time.Time `json:"latest,omitzero"`
+	Text     string    `json:"text"`
+	Refusals []string  `json:"refusals,omitempty"`
 	// Owner has written the checkpoint, and Lacks names what only earlier ones have.
 	Owner format.Owner `json:"owner,omitzero"`
 	Lacks string       `json:"lacks,omitempty"`
@@ -136,10 +139,10 @@ type Proposal struct {
 	Held map[string]string `json:"held,omitempty"`
 	// DefaultRetention is that default.
 	DefaultRetention string `json:"defaultRetention,omitempty"`
-	// Suspended has the properties that a single topic gets once its records are produced, likewise.
-	Suspended map[string]string `json:"suspended,omitempty"`
-	Undo      *Undo             `json:"undo,omitempty"`
-	Access    Access            `json:"access,omitzero"`
+	// Suspended has the properties that each topic gets once its records are produced, likewise.
+	Suspended map[string]map[string]string `json:"suspendedByTopic,omitempty"`
+	Undo      *Undo                        `json:"undo,omitempty"`
+	Access    Access                       `json:"access,omitzero"`
 }
 
 // Access says who gets ACLs from the backup.

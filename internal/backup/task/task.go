@@ -3,6 +3,7 @@
 package task
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -38,9 +39,9 @@ const (
 	Install Kind = "Install"
 	// Discard deletes what an abandoned Write has staged.
 	Discard Kind = "Discard"
-	// Finish restores group offsets, ACLs and quotas.
+	// Finish restores groups, ACLs and quotas.
 	Finish Kind = "Finish"
-	// Produce restores one topic, in place of Write and Finish.
+	// Produce restores some topics and their groups, in place of Write and Finish.
 	Produce Kind = "Produce"
 )
 
@@ -85,10 +86,43 @@ type Restore struct {
 	ID string
 	// Time is the wanted time, or zero for the latest. After Plan, it is that of the checkpoint.
 	Time time.Time `json:",omitzero"`
-	// Topic is the one topic to restore under the name Into, or empty for the whole cluster.
+	// Topic is the first topic to restore, under the name Into. It is empty for the whole cluster.
 	Topic, Into string `json:",omitempty"`
+	// More are the other topics, which keep their names.
+	More []string `json:",omitempty"`
+	// Later has the checkpoint of each topic that Plan has found a later one for than Time, because another was deleted earlier.
+	Later map[string]time.Time `json:",omitempty"`
 	// Exclude are the topics that a whole cluster is restored without.
 	Exclude []string `json:",omitempty"`
+}
+
+// Sources are the topics to restore, or none for the whole cluster.
+func (r Restore) Sources() []string {
+	if r.Topic == "" {
+		return nil
+	}
+	return append([]string{r.Topic}, r.More...)
+}
+
+// Targets are the names that Sources get.
+func (r Restore) Targets() []string {
+	if r.Topic == "" {
+		return nil
+	}
+	return append([]string{r.TargetOf(r.Topic)}, r.More...)
+}
+
+// TargetOf is the name that a topic gets.
+func (r Restore) TargetOf(topic string) string {
+	if topic == r.Topic {
+		return cmp.Or(r.Into, topic)
+	}
+	return topic
+}
+
+// Includes reports whether a topic of the backup is to be restored, unless it is excluded.
+func (r Restore) Includes(topic string) bool {
+	return r.Topic == "" || topic == r.Topic || slices.Contains(r.More, topic)
 }
 
 // LocationOf identifies a destination, whatever the credentials are.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/kafkaclient"
 	"koperator.dev/koperator/internal/backup/task"
@@ -51,12 +53,24 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	c := &format.Checkpoint{Version: format.Version, Owner: s.owner, Since: s.since, CAs: s.CAs(), MetadataOffset: s.readMetadataOffset(ctx)}
 	c.IntervalSeconds = int(math.Ceil(s.Interval.Seconds()))
 	// Groups are read before the partitions' ends, so that none is ahead of its records.
-	if c.Groups, err = s.readGroups(ctx); err != nil {
+	names, err := s.kafka.ListGroups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if c.Groups, err = s.readGroups(ctx, names.Committers); err != nil {
 		return nil, err
 	}
 	// A transaction that has committed those offsets needs a moment to write its markers to all its partitions.
 	settled := s.Clock.Now().Add(s.step())
-	if err := s.readSettings(ctx, c, before.Topics); err != nil {
+	var reading errgroup.Group
+	reading.Go(func() error { return s.readSettings(ctx, c, before.Topics) })
+	reading.Go(func() (err error) {
+		c.GroupSettings, c.HasGroupSettings, err = s.kafka.GroupSettings(ctx)
+		return err
+	})
+	c.Queues = s.readQueues(ctx, names.Queues)
+	c.HasQueues = true
+	if err := reading.Wait(); err != nil {
 		return nil, err
 	}
 	if err := s.sleep(ctx, settled.Sub(s.Clock.Now())); err != nil {
@@ -73,8 +87,18 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	return c, s.checkIdentity(before, after)
 }
 
-func (s *session) readGroups(ctx context.Context) ([]format.Group, error) {
-	groups, err := s.kafka.Groups(ctx, s.Topics.Has)
+// queuesTimeout leaves time for the rest of a cut while a coordinator is offline.
+const queuesTimeout = 10 * time.Second
+
+func (s *session) readQueues(ctx context.Context, names []string) []format.Group {
+	ctx, cancel := context.WithTimeout(ctx, queuesTimeout)
+	defer cancel()
+	s.queues = s.kafka.Queues(ctx, names, s.queues, s.Topics.Has)
+	return s.queues
+}
+
+func (s *session) readGroups(ctx context.Context, names []string) ([]format.Group, error) {
+	groups, err := s.kafka.Groups(ctx, names, s.Topics.Has)
 	if err != nil {
 		return nil, err
 	}
@@ -215,8 +239,9 @@ func describe(b *task.BackupState, c *format.Checkpoint) {
 			b.Offline = fmt.Sprintf("%s-%d", t.Name, i)
 		}
 	}
-	if i := slices.IndexFunc(c.Groups, func(g format.Group) bool { return g.Stale }); i >= 0 {
-		b.Offline = cmp.Or(b.Offline, "the coordinator of group "+c.Groups[i].Name)
+	groups := slices.Concat(c.Groups, c.Queues)
+	if i := slices.IndexFunc(groups, func(g format.Group) bool { return g.Stale }); i >= 0 {
+		b.Offline = cmp.Or(b.Offline, "the coordinator of group "+groups[i].Name)
 	}
 	describeGaps(b, c.Progress.Gaps)
 }

@@ -86,6 +86,7 @@ func (s *session) load(ctx context.Context, topics []kafkaclient.Topic) error {
 	}
 	s.latest.Store(latest)
 	s.groups = latest.Groups
+	s.queues = latest.Queues
 	if err := s.checkSameCluster(ctx, topics); err != nil {
 		return err
 	}

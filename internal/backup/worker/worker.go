@@ -120,8 +120,8 @@ type session struct {
 	owner   format.Owner
 	// since is the time in the destination's claim.
 	since time.Time
-	// groups are those of the last cut.
-	groups []format.Group
+	// groups and queues are those of the last cut.
+	groups, queues []format.Group
 	// latest is the last checkpoint that was written, or an empty one.
 	latest atomic.Pointer[format.Checkpoint]
 }

@@ -2,8 +2,14 @@ package kafkafake
 
 import (
 	"context"
+	"fmt"
 	"maps"
+	"slices"
 	"sort"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"koperator.dev/koperator/internal/kafka"
 )
@@ -55,4 +61,50 @@ func (k *Kafka) EffectiveConfigs(ctx context.Context, topics []string, _ ...stri
 		return nil
 	})
 	return configs, err
+}
+
+// GroupTypes implements kafka.Admin.
+func (k *Kafka) GroupTypes(ctx context.Context) (types map[string]string, err error) {
+	err = k.call(ctx, "GroupTypes", "", func() error {
+		types = maps.Clone(k.state.GroupTypes)
+		return nil
+	})
+	return types, err
+}
+
+// GroupConfigs implements kafka.Admin.
+func (k *Kafka) GroupConfigs(ctx context.Context, groups []string) (configs map[string]map[string]string, err error) {
+	err = k.call(ctx, "GroupConfigs", "", func() error {
+		configs = map[string]map[string]string{}
+		for _, group := range groups {
+			configs[group] = maps.Clone(k.state.GroupConfigs[group])
+		}
+		return nil
+	})
+	return configs, err
+}
+
+// AlterGroupConfigs implements kafka.Admin. Like Kafka by default, it refuses a lock of more than a minute.
+func (k *Kafka) AlterGroupConfigs(ctx context.Context, changes map[string]kafka.ConfigChange) error {
+	groups := slices.Sorted(maps.Keys(changes))
+	return k.call(ctx, "AlterGroupConfigs", strings.Join(groups, " "), func() error {
+		return refusals(groups, func(group string) (string, error) { return group, k.configureGroup(group, changes[group]) })
+	})
+}
+
+func (k *Kafka) configureGroup(group string, change kafka.ConfigChange) error {
+	if lock, _ := strconv.Atoi(change.Set["share.record.lock.duration.ms"]); lock > 60_000 {
+		return fmt.Errorf("%w: share.record.lock.duration.ms must be at most 60000", kerr.InvalidConfig)
+	}
+	config := map[string]string{}
+	maps.Copy(config, k.state.GroupConfigs[group])
+	maps.Copy(config, change.Set)
+	for _, key := range change.Remove {
+		delete(config, key)
+	}
+	if k.state.GroupConfigs == nil {
+		k.state.GroupConfigs = map[string]map[string]string{}
+	}
+	k.state.GroupConfigs[group] = config
+	return nil
 }

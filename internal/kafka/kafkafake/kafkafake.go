@@ -50,6 +50,9 @@ type State struct {
 	Lags []kafka.Lag
 	// Groups are the consumer groups.
 	Groups map[string]*kafka.Group
+	// GroupTypes has the type of each existing group, and GroupConfigs the properties that are set on groups.
+	GroupTypes   map[string]string
+	GroupConfigs map[string]map[string]string
 	// Timestamps are those of the records of partitions, by offset. Zero stands for a deleted record.
 	Timestamps map[kafka.TopicPartition][]int64
 	// Offsets are those of partitions.

@@ -29,6 +29,9 @@ var releaseTier = []Part{
 	{"daily-work", "A team with only the role edit reads, writes, replays and truncates with the plugin, and can read nothing of another team.", []Test{
 		e2e("TestDailyWork", plugin),
 	}},
+	{"queues", "A declared queue and ordinary groups resume after their topics are deleted, and after their cluster's namespace is.", []Test{
+		e2e("TestQueues", plugin, "seaweedfs"),
+	}},
 	{"failover", "Java, librdkafka and franz-go write through a crash and two power cuts. Short cuts and rejected probes do no harm.", []Test{
 		e2e("TestFailover"), e2e("TestFailoverSpares"),
 	}},

@@ -453,6 +453,23 @@ func (a admin) OffsetsAt(ctx context.Context, _ []kafka.Partition, _ int64) (map
 	return nil, a.ask(ctx, "the offsets of partitions", a.Kafka.atWork)
 }
 
+// GroupTypes finds no groups.
+func (a admin) GroupTypes(ctx context.Context) (map[string]string, error) {
+	return nil, a.ask(ctx, "the types of groups", a.Kafka.atWork)
+}
+
+var errNoGroups = errors.New("the model has no groups, and no simulated user declares one")
+
+// GroupConfigs is not modelled.
+func (admin) GroupConfigs(context.Context, []string) (map[string]map[string]string, error) {
+	return nil, errNoGroups
+}
+
+// AlterGroupConfigs is not modelled.
+func (admin) AlterGroupConfigs(context.Context, map[string]kafka.ConfigChange) error {
+	return errNoGroups
+}
+
 // EffectiveConfigs knows none, because only consumer lag needs them.
 func (a admin) EffectiveConfigs(ctx context.Context, _ []string, _ ...string) (map[string]map[string]string, error) {
 	return nil, a.ask(ctx, "the properties of topics", a.Kafka.atWork)

@@ -138,6 +138,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &kafkav1beta1.GatewayReferenceApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("GoalViolationAutomation"):
 		return &kafkav1beta1.GoalViolationAutomationApplyConfiguration{}
+	case v1beta1.SchemeGroupVersion.WithKind("GroupStatus"):
+		return &kafkav1beta1.GroupStatusApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("IPBlock"):
 		return &kafkav1beta1.IPBlockApplyConfiguration{}
 	case v1beta1.SchemeGroupVersion.WithKind("IssuerReference"):

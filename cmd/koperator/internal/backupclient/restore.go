@@ -105,7 +105,7 @@ func (c Restore) findEarlier(ctx context.Context, kc *v1beta1.KafkaCluster, spec
 func (c Restore) isSameRequest(ctx context.Context, r *v1beta1.KafkaRestore, spec v1beta1.KafkaRestoreSpec) bool {
 	isPlanned := r.Status.Plan != nil && spec.Time == format.Stamp(r.Status.Plan.Checkpoint.Time)
 	isSameTime := spec.Time == "" || spec.Time == r.Spec.Time || isPlanned
-	isSameTopic := spec.Topic == r.Spec.Topic && cmp.Or(spec.Into, spec.Topic) == cmp.Or(r.Spec.Into, r.Spec.Topic)
+	isSameTopic := hasSameTopics(spec, r.Spec) && cmp.Or(spec.Into, spec.Topic) == cmp.Or(r.Spec.Into, r.Spec.Topic)
 	isSameRest := sets.New(spec.ExcludeTopics...).Equal(sets.New(r.Spec.ExcludeTopics...))
 	if !isSameTime || !isSameTopic || !isSameRest {
 		return false
@@ -113,6 +113,10 @@ func (c Restore) isSameRequest(ctx context.Context, r *v1beta1.KafkaRestore, spe
 	// If its KafkaBackup is gone, broker-manager compares the locations.
 	previous := c.locationOf(ctx, r.Spec.From)
 	return previous == "" || previous == c.locationOf(ctx, spec.From)
+}
+
+func hasSameTopics(a, b v1beta1.KafkaRestoreSpec) bool {
+	return a.Topic == b.Topic && sets.New(a.Topics...).Equal(sets.New(b.Topics...))
 }
 
 func (c Restore) locationOf(ctx context.Context, from v1beta1.RestoreSource) string {
@@ -129,7 +133,7 @@ func (c Restore) resume(ctx context.Context, r *v1beta1.KafkaRestore, spec v1bet
 	ready := readyOf(r)
 	// The restore's own messages advise other flags, and broker-manager then plans again.
 	needsUser := ready.Status == metav1.ConditionFalse || r.Status.Phase == v1beta1.RestoreAwaitingApproval
-	isCorrection := isOwn(r) && needsUser && spec.Topic == r.Spec.Topic && !c.DryRun
+	isCorrection := isOwn(r) && needsUser && hasSameTopics(spec, r.Spec) && !c.DryRun
 	if !isSame && !isCorrection {
 		return fmt.Errorf("the KafkaRestore %s is unfinished, and restores something else: wait for it, edit it, or abandon it with %s", r.Name, c.with("--abandon"))
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -52,12 +53,15 @@ func ParseTime(text string) (time.Time, error) {
 }
 
 // CheckTopics validates --topic and --into.
-func CheckTopics(topic, into string) error {
-	if topic == "" && into != "" {
-		return errors.New("--into needs --topic")
+func CheckTopics(topics []string, into string) error {
+	if len(topics) != 1 && into != "" {
+		return errors.New("--into needs --topic, with exactly one topic")
 	}
-	for _, name := range []string{topic, into} {
-		if name != "" && !validTopic.MatchString(name) {
+	if into != "" {
+		topics = append(slices.Clone(topics), into)
+	}
+	for _, name := range topics {
+		if !validTopic.MatchString(name) {
 			return fmt.Errorf("%q is not the name of one topic: use only letters, digits, '.', '_' and '-'", name)
 		}
 	}

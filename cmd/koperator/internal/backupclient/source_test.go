@@ -66,9 +66,9 @@ func TestParseTime(t *testing.T) {
 func TestCheckTopics(t *testing.T) {
 	for names, isValid := range map[[2]string]bool{
 		{"", ""}: true, {"shop.Orders_v2", "orders-restored"}: true,
-		{"", "copy"}: false, {"a,b", ""}: false, {"orders-*", ""}: false, {"a", "my copy"}: false,
+		{"a b", ""}: true, {"a b", "copy"}: false, {"", "copy"}: false, {"a,b", ""}: false, {"orders-*", ""}: false, {"a", "my copy"}: false,
 	} {
-		if err := CheckTopics(names[0], names[1]); (err == nil) != isValid {
+		if err := CheckTopics(strings.Fields(names[0]), names[1]); (err == nil) != isValid {
 			t.Errorf("%q: got %v", names, err)
 		}
 	}

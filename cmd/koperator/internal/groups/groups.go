@@ -22,7 +22,7 @@ import (
 const (
 	typeClassic  = "classic"
 	typeConsumer = "consumer"
-	typeShare    = "share"
+	typeShare    = kafka.GroupTypeShare
 	typeStreams  = "streams"
 )
 

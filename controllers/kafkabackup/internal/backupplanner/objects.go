@@ -80,7 +80,7 @@ func User(b *v1beta1.KafkaBackup, kc *v1beta1.KafkaCluster) (*v1beta1ac.KafkaUse
 		WithSecretName(Name(b)+"-kafka").
 		WithACLs(
 			v1beta1ac.ACL().WithResource(v1beta1.ResourceCluster).WithOperations(v1beta1.OperationDescribe, v1beta1.OperationDescribeConfigs),
-			v1beta1ac.ACL().WithResource(v1beta1.ResourceGroup).WithName("*").WithOperations(v1beta1.OperationDescribe),
+			v1beta1ac.ACL().WithResource(v1beta1.ResourceGroup).WithName("*").WithOperations(v1beta1.OperationDescribe, v1beta1.OperationDescribeConfigs),
 		)
 	for _, name := range aclNames(b.Spec.Topics) {
 		spec.WithACLs(v1beta1ac.ACL().WithResource(v1beta1.ResourceTopic).WithName(name).WithOperations(v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))

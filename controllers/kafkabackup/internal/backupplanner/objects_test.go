@@ -69,7 +69,7 @@ func TestListenerChoice(t *testing.T) {
 }
 
 func TestUserOnlyReadsAndDescribes(t *testing.T) {
-	harmless := []string{"Topic Read", "Topic DescribeConfigs", "Group Describe", "Cluster Describe", "Cluster DescribeConfigs"}
+	harmless := []string{"Topic Read", "Topic DescribeConfigs", "Group Describe", "Group DescribeConfigs", "Cluster Describe", "Cluster DescribeConfigs"}
 	for topics, want := range map[string][]string{
 		"":                          {"*"},
 		"payments, 'shop.*'":        {"payments", "shop.*"},

@@ -612,7 +612,32 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: dev.koperator.koperator.apis.kafka.v1beta1.Consumption
   map:
     fields:
+    - name: config
+      type:
+        map:
+          elementType:
+            scalar: untyped
+            list:
+              elementType:
+                namedType: __untyped_atomic_
+              elementRelationship: atomic
+            map:
+              elementType:
+                namedType: __untyped_deduced_
+              elementRelationship: separable
+    - name: deadLetterTopic
+      type:
+        scalar: string
+    - name: deliveryLimit
+      type:
+        scalar: numeric
     - name: group
+      type:
+        scalar: string
+    - name: lockDurationSeconds
+      type:
+        scalar: numeric
+    - name: startAt
       type:
         scalar: string
     - name: topics
@@ -1377,6 +1402,18 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: dev.koperator.koperator.apis.kafka.v1beta1.Window
           elementRelationship: atomic
+- name: dev.koperator.koperator.apis.kafka.v1beta1.GroupStatus
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: properties
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: dev.koperator.koperator.apis.kafka.v1beta1.GroupType
   scalar: string
 - name: dev.koperator.koperator.apis.kafka.v1beta1.IPBlock
@@ -2117,6 +2154,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: topic
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+    - name: topics
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.RestoredTopic
+          elementRelationship: associative
 - name: dev.koperator.koperator.apis.kafka.v1beta1.KafkaRestoreStatus
   map:
     fields:
@@ -2338,6 +2381,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: credentialsIssuedAt
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: groups
+      type:
+        list:
+          elementType:
+            namedType: dev.koperator.koperator.apis.kafka.v1beta1.GroupStatus
+          elementRelationship: atomic
     - name: images
       type:
         namedType: dev.koperator.koperator.apis.kafka.v1beta1.ToolImages

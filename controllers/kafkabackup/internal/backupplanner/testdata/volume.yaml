@@ -22,6 +22,7 @@
     - name: '*'
       operations:
       - Describe
+      - DescribeConfigs
       resource: Group
     - name: '*'
       operations:

@@ -234,3 +234,57 @@
   refused:
   - name: 527041
     create: {.: 527041}
+
+- rule: set either topic or topics
+  at: [/spec]
+  accepted:
+  - name: topics
+    create: {topics: [a, b]}
+  refused:
+  - name: both
+    create: {topic: a, topics: [b]}
+
+- rule: minItems
+  at: [/spec/topics]
+  accepted:
+  - name: one
+    create: {.: [a]}
+  refused:
+  - name: none
+    create: {.: []}
+
+- rule: maxItems
+  at: [/spec/topics]
+  accepted:
+  - name: 100
+    create: {.: [{{range $i, $_ := until 100}}t{{$i}}, {{end}}]}
+  refused:
+  - name: 101
+    create: {.: [{{range $i, $_ := until 101}}t{{$i}}, {{end}}]}
+
+- rule: unique
+  at: [/spec/topics]
+  accepted:
+  - name: two
+    create: {.: [a, b]}
+  refused:
+  - name: one twice
+    create: {.: [a, a]}
+
+- rule: maxLength
+  at: [/spec/topics/0]
+  accepted:
+  - name: 249
+    create: {/spec/topics: ['{{repeat 249 "a"}}']}
+  refused:
+  - name: 250
+    create: {/spec/topics: ['{{repeat 250 "a"}}']}
+
+- rule: name one topic
+  at: [/spec/topics/0]
+  accepted:
+  - name: a name
+    create: {/spec/topics: [a.b]}
+  refused:
+  - name: a pattern
+    create: {/spec/topics: [a.*]}

@@ -304,3 +304,93 @@
   refused:
   - name: a pattern
     create: {type: Streams, group: pay.*}
+
+- rule: startAt, lockDurationSeconds, deliveryLimit and deadLetterTopic are for a queue
+  at: [/spec/consume/0]
+  accepted:
+  - name: a queue
+    create: {type: Share, group: workers, deliveryLimit: 3}
+  refused:
+  - name: no type
+    create: {group: workers, deliveryLimit: 3}
+
+- rule: Kafka keeps settings for one group at a time
+  at: [/spec/consume/0]
+  accepted:
+  - name: one group
+    create: {type: Share, group: workers}
+  refused:
+  - name: a pattern
+    create: {type: Share, group: workers-*}
+
+- rule: enum
+  at: [/spec/consume/0/startAt]
+  accepted:
+  - name: Latest
+    create: {.: Latest, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: Kafka's spelling
+    create: {.: latest, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: minimum
+  at: [/spec/consume/0/lockDurationSeconds]
+  accepted:
+  - name: 1
+    create: {.: 1, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: 0
+    create: {.: 0, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: maximum
+  at: [/spec/consume/0/lockDurationSeconds]
+  accepted:
+  - name: an hour
+    create: {.: 3600, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: milliseconds
+    create: {.: 30000, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: minimum
+  at: [/spec/consume/0/deliveryLimit]
+  accepted:
+  - name: 2
+    create: {.: 2, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: 1
+    create: {.: 1, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: maximum
+  at: [/spec/consume/0/deliveryLimit]
+  accepted:
+  - name: 25
+    create: {.: 25, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: 26
+    create: {.: 26, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: maxLength
+  at: [/spec/consume/0/deadLetterTopic]
+  accepted:
+  - name: 249
+    create: {.: '{{repeat 249 "a"}}', /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: 250
+    create: {.: '{{repeat 250 "a"}}', /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: pattern
+  at: [/spec/consume/0/deadLetterTopic]
+  accepted:
+  - name: a name
+    create: {.: dlq.pay.jobs, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: a prefix
+    create: {.: dlq.pay.*, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+
+- rule: maxProperties
+  at: [/spec/consume/0/config]
+  accepted:
+  - name: 32
+    create: {.: { {{range $i, $_ := until 32}}k{{$i}}: 1, {{end}} }, /spec/consume/0/type: Share, /spec/consume/0/group: workers}
+  refused:
+  - name: 33
+    create: {.: { {{range $i, $_ := until 33}}k{{$i}}: 1, {{end}} }, /spec/consume/0/type: Share, /spec/consume/0/group: workers}

@@ -15,9 +15,24 @@ type ConsumptionApplyConfiguration struct {
 	Topics []kafkav1beta1.TopicPattern `json:"topics,omitempty"`
 	// Consumer group (group.id). A trailing `*` matches all groups with that prefix.
 	Group *string `json:"group,omitempty"`
-	// Consumer (default), or Streams for a Kafka Streams application whose application.id is the group. Streams also
-	// grants the internal topics and transactions that begin with that ID and a hyphen.
+	// Consumer, Share for a queue, or Streams for a Kafka Streams application whose application.id is the group. Streams
+	// also grants the internal topics and transactions that begin with that ID and a hyphen. If unset, the group can
+	// have any type.
 	Type *kafkav1beta1.GroupType `json:"type,omitempty"`
+	// Where a queue begins in a partition that it has not read yet. Defaults to Earliest, so that it misses no job from
+	// before its first worker.
+	StartAt *string `json:"startAt,omitempty"`
+	// How long a worker may hold a job before the queue gives it to another. Kafka's default is 30, and by default it
+	// accepts 15 to 60.
+	LockDurationSeconds *int32 `json:"lockDurationSeconds,omitempty"`
+	// How often the queue delivers a job before it gives up. Kafka's default is 5, and by default it accepts 2 to 10.
+	// Needs Kafka 4.3.
+	DeliveryLimit *int32 `json:"deliveryLimit,omitempty"`
+	// Topic that gets a copy of each job that is rejected or reaches the delivery limit, such as dlq.pay.jobs. Create it
+	// with a KafkaTopic. The user may read it. Without one, Kafka drops such jobs. Needs Kafka 4.4.
+	DeadLetterTopic *string `json:"deadLetterTopic,omitempty"`
+	// Other group properties, such as consumer.session.timeout.ms. Koperator does not touch those that it has not set.
+	Config *kafkav1beta1.Config `json:"config,omitempty"`
 }
 
 // ConsumptionApplyConfiguration constructs a declarative configuration of the Consumption type for use with
@@ -49,5 +64,45 @@ func (b *ConsumptionApplyConfiguration) WithGroup(value string) *ConsumptionAppl
 // If called multiple times, the Type field is set to the value of the last call.
 func (b *ConsumptionApplyConfiguration) WithType(value kafkav1beta1.GroupType) *ConsumptionApplyConfiguration {
 	b.Type = &value
+	return b
+}
+
+// WithStartAt sets the StartAt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StartAt field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithStartAt(value string) *ConsumptionApplyConfiguration {
+	b.StartAt = &value
+	return b
+}
+
+// WithLockDurationSeconds sets the LockDurationSeconds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LockDurationSeconds field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithLockDurationSeconds(value int32) *ConsumptionApplyConfiguration {
+	b.LockDurationSeconds = &value
+	return b
+}
+
+// WithDeliveryLimit sets the DeliveryLimit field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DeliveryLimit field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithDeliveryLimit(value int32) *ConsumptionApplyConfiguration {
+	b.DeliveryLimit = &value
+	return b
+}
+
+// WithDeadLetterTopic sets the DeadLetterTopic field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DeadLetterTopic field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithDeadLetterTopic(value string) *ConsumptionApplyConfiguration {
+	b.DeadLetterTopic = &value
+	return b
+}
+
+// WithConfig sets the Config field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Config field is set to the value of the last call.
+func (b *ConsumptionApplyConfiguration) WithConfig(value kafkav1beta1.Config) *ConsumptionApplyConfiguration {
+	b.Config = &value
 	return b
 }

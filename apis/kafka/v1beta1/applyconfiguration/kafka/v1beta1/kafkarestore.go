@@ -14,7 +14,7 @@ import (
 // KafkaRestoreApplyConfiguration represents a declarative configuration of the KafkaRestore type for use
 // with apply.
 //
-// KafkaRestore restores a backup into an empty cluster, or one topic into a running cluster. It never overwrites
+// KafkaRestore restores a backup into an empty cluster, or some topics into a running cluster. It never overwrites
 // records.
 //
 // A whole cluster's KafkaRestore can stay in Git: it leaves a cluster with records alone, and fills a new one before

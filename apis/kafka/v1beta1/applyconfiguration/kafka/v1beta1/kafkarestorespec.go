@@ -16,11 +16,16 @@ type KafkaRestoreSpecApplyConfiguration struct {
 	ClusterRef *ClusterReferenceApplyConfiguration `json:"clusterRef,omitempty"`
 	// Where the backup is.
 	From *RestoreSourceApplyConfiguration `json:"from,omitempty"`
-	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest.
+	// Restores the last checkpoint at or before this time, such as 2027-03-01T14:05:00Z. Defaults to the latest, and for a
+	// deleted topic to the last one that has it.
 	Time *string `json:"time,omitempty"`
-	// Restores only this topic, by producing its committed records. They get new offsets.
+	// Restores only these topics, by producing their committed records. The records get new offsets, and their groups
+	// resume at the same record. The restore waits until those groups have no members.
+	Topics []kafkav1beta1.RestoredTopic `json:"topics,omitempty"`
+	// Like topics, for one topic.
 	Topic *kafkav1beta1.RestoredTopic `json:"topic,omitempty"`
-	// Name of the new or empty topic that `topic` is restored into. Defaults to the same name.
+	// Name of the new or empty topic that `topic` is restored into. Defaults to the same name. Under another name, no
+	// group is restored.
 	Into *kafkav1beta1.RestoredTopic `json:"into,omitempty"`
 	// Topics to restore the cluster without, for example because their copy is damaged.
 	ExcludeTopics []kafkav1beta1.RestoredTopic `json:"excludeTopics,omitempty"`
@@ -72,6 +77,16 @@ func (b *KafkaRestoreSpecApplyConfiguration) WithFrom(value *RestoreSourceApplyC
 // If called multiple times, the Time field is set to the value of the last call.
 func (b *KafkaRestoreSpecApplyConfiguration) WithTime(value string) *KafkaRestoreSpecApplyConfiguration {
 	b.Time = &value
+	return b
+}
+
+// WithTopics adds the given value to the Topics field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Topics field.
+func (b *KafkaRestoreSpecApplyConfiguration) WithTopics(values ...kafkav1beta1.RestoredTopic) *KafkaRestoreSpecApplyConfiguration {
+	for i := range values {
+		b.Topics = append(b.Topics, values[i])
+	}
 	return b
 }
 

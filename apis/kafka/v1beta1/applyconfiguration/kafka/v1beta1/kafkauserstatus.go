@@ -32,6 +32,8 @@ type KafkaUserStatusApplyConfiguration struct {
 	// The user's quotas, if the KafkaCluster's spec.allowedNamespaces makes them differ from spec.quotas. A storage
 	// budget or the disk brake can lower producerByteRate further.
 	Quotas *UserQuotasApplyConfiguration `json:"quotas,omitempty"`
+	// The group properties that Koperator has set for this user. It removes those that leave the spec.
+	Groups []GroupStatusApplyConfiguration `json:"groups,omitempty"`
 	// What the KafkaCluster's spec.allowedNamespaces gives to the user's namespace. Unset in the cluster's own.
 	Prefixes *NamespacePrefixesApplyConfiguration `json:"prefixes,omitempty"`
 	// The images that the kubectl plugin runs in the user's namespace.
@@ -120,6 +122,19 @@ func (b *KafkaUserStatusApplyConfiguration) WithRevocationHash(value string) *Ka
 // If called multiple times, the Quotas field is set to the value of the last call.
 func (b *KafkaUserStatusApplyConfiguration) WithQuotas(value *UserQuotasApplyConfiguration) *KafkaUserStatusApplyConfiguration {
 	b.Quotas = value
+	return b
+}
+
+// WithGroups adds the given value to the Groups field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Groups field.
+func (b *KafkaUserStatusApplyConfiguration) WithGroups(values ...*GroupStatusApplyConfiguration) *KafkaUserStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithGroups")
+		}
+		b.Groups = append(b.Groups, *values[i])
+	}
 	return b
 }
 
