@@ -38,6 +38,7 @@ nav:
     - Alert-driven autoscaling: alerts.md
 - Clients and security:
   - Developing an application: applications.md
+  - Queues: queues.md
   - Connecting clients: clients.md
   - Kafka Connect: connect.md
   - Topics: topics.md
