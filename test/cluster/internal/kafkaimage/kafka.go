@@ -27,6 +27,7 @@ var toolClasses = map[string]string{
 	"kafka-console-consumer.sh":    "org.apache.kafka.tools.consumer.ConsoleConsumer",
 	"kafka-console-producer.sh":    "org.apache.kafka.tools.ConsoleProducer",
 	"kafka-consumer-groups.sh":     "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+	"kafka-delete-records.sh":      "org.apache.kafka.tools.DeleteRecordsCommand",
 	"kafka-consumer-perf-test.sh":  "org.apache.kafka.tools.ConsumerPerformance",
 	"kafka-dump-log.sh":            "org.apache.kafka.tools.DumpLogSegments",
 	"kafka-features.sh":            "org.apache.kafka.tools.FeatureCommand",
