@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // Lag is how far a consumer group or share group is behind in a topic.
@@ -29,10 +30,9 @@ func (c *topicAdmin) Lags(ctx context.Context) ([]Lag, error) {
 		return nil, err
 	}
 	c.router.refresh(ctx, s)
-	admin := kadm.NewClient(s.cl)
-	lags, err := readLags(ctx, admin)
+	lags, err := readLags(ctx, s.cl)
 	if err != nil && s.discoverOnce(ctx) == nil { // a broker has restarted since it was last asked, or is gone
-		if again, againErr := readLags(ctx, admin); len(again) >= len(lags) {
+		if again, againErr := readLags(ctx, s.cl); len(again) >= len(lags) {
 			lags, err = again, againErr
 		}
 	}
@@ -43,12 +43,12 @@ func (c *topicAdmin) Lags(ctx context.Context) ([]Lag, error) {
 }
 
 // readLags continues after errors, and returns the first.
-func readLags(ctx context.Context, admin *kadm.Client) ([]Lag, error) {
+func readLags(ctx context.Context, cl *kgo.Client) ([]Lag, error) {
 	var shared []Lag
 	var shareErr error
 	var reading sync.WaitGroup
-	reading.Go(func() { shared, shareErr = shareLags(ctx, admin) })
-	lags, err := consumerLags(ctx, admin)
+	reading.Go(func() { shared, shareErr = shareLags(ctx, cl) })
+	lags, err := consumerLags(ctx, kadm.NewClient(cl))
 	reading.Wait()
 	return append(lags, shared...), cmp.Or(err, shareErr)
 }

@@ -4,23 +4,69 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // shareLags has Kafka compute the lag, because share consumers acknowledge records out of order.
-func shareLags(ctx context.Context, admin *kadm.Client) ([]Lag, error) {
+func shareLags(ctx context.Context, cl *kgo.Client) ([]Lag, error) {
 	listing, cancel := share(ctx)
 	defer cancel()
-	groups, failure := admin.ListGroupsByType(listing, []string{"share"})
+	groups, failure := kadm.NewClient(cl).ListGroupsByType(listing, []string{GroupTypeShare})
 	if len(groups) == 0 {
 		return nil, failure
 	}
 	describing, cancel := share(ctx)
 	defer cancel()
-	described, err := admin.DescribeShareGroupOffsets(describing, groups.Groups()...)
+	described, err := ShareOffsets(describing, cl, groups.Groups())
 	lags, sumErr := sumShareLags(described)
 	return lags, cmp.Or(failure, err, sumErr)
+}
+
+// ShareOffsets describes queues. Kafka has no position in a partition until a job of it is finished, so it would hide the backlog there.
+// For a queue that starts at the earliest record, that is the whole log.
+func ShareOffsets(ctx context.Context, cl *kgo.Client, groups []string) (kadm.DescribedShareGroupsOffsets, error) {
+	admin := kadm.NewClient(cl)
+	described, failure := admin.DescribeShareGroupOffsets(ctx, groups...)
+	untouched := map[string][]kadm.ShareOffset{}
+	for group, d := range described {
+		for _, partitions := range d.Offsets {
+			for _, p := range partitions {
+				if p.Err == nil && p.StartOffset < 0 {
+					untouched[group] = append(untouched[group], p)
+				}
+			}
+		}
+	}
+	configs, _ := SenderOf(cl.Request).GroupConfigs(ctx, slices.Collect(maps.Keys(untouched))) // without the permission, the lag stays unknown
+	maps.DeleteFunc(untouched, func(group string, _ []kadm.ShareOffset) bool { return !StartsAtEarliest(configs[group]) })
+	var topics kadm.TopicsSet
+	for _, partitions := range untouched {
+		for _, p := range partitions {
+			topics.Add(p.Topic, p.Partition)
+		}
+	}
+	if len(topics) == 0 {
+		return described, failure
+	}
+	starts, startErr := admin.ListStartOffsets(ctx, topics.Topics()...)
+	ends, endErr := admin.ListEndOffsets(ctx, topics.Topics()...)
+	for group, partitions := range untouched {
+		for _, p := range partitions {
+			p.StartOffset = starts[p.Topic][p.Partition].Offset
+			p.Lag, p.Err = behind(p.Topic, []Commit{{Partition: p.Partition}}, starts[p.Topic], ends[p.Topic])
+			described[group].Offsets[p.Topic][p.Partition] = p
+		}
+	}
+	return described, cmp.Or(failure, startErr, endErr)
+}
+
+// StartsAtEarliest reports whether a queue with these properties gets the jobs from before its first worker.
+func StartsAtEarliest(config map[string]string) bool {
+	return config["share.auto.offset.reset"] == "earliest"
 }
 
 // sumShareLags omits a topic if any of its partitions failed: a partial sum would look like progress.

@@ -25,6 +25,9 @@ func grantsOf(c v1beta1.Consumption) []v1beta1.ACL {
 		acls = append(acls, allow(v1beta1.ResourceTopic, string(topic), v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))
 	}
 	acls = append(acls, allow(v1beta1.ResourceGroup, c.Group, v1beta1.OperationRead))
+	if c.Type == v1beta1.GroupShare || c.Type == v1beta1.GroupStreams {
+		acls = append(acls, allow(v1beta1.ResourceGroup, c.Group, v1beta1.OperationDescribeConfigs))
+	}
 	if c.DeadLetterTopic != "" {
 		acls = append(acls, allow(v1beta1.ResourceTopic, c.DeadLetterTopic, v1beta1.OperationRead, v1beta1.OperationDescribeConfigs))
 	}
@@ -36,7 +39,6 @@ func grantsOf(c v1beta1.Consumption) []v1beta1.ACL {
 	return append(acls,
 		allow(v1beta1.ResourceTopic, internal, v1beta1.OperationCreate, v1beta1.OperationRead, v1beta1.OperationWrite, v1beta1.OperationDelete, v1beta1.OperationDescribeConfigs),
 		allow(v1beta1.ResourceTransactionalID, internal, v1beta1.OperationWrite),
-		allow(v1beta1.ResourceGroup, c.Group, v1beta1.OperationDescribeConfigs),
 	)
 }
 

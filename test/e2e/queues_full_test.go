@@ -72,18 +72,19 @@ func TestQueues(t *testing.T) {
 	s3.admit(t, kc.Namespace, s3.secretKey)
 	p.backup = p.backUp(t, 1, s3.destination("orders"))
 
-	p.types(t, "seq 0 19 | k produce pay.jobs", "Wrote 20") // before the first worker
+	p.types(t, "seq 0 9 | k produce pay.jobs -p 0 && seq 10 19 | k produce pay.jobs -p 2", "Wrote 10") // before the first worker
 	p.works(t, 0, 20, 0)
 	p.types(t, "k run -- kafka-configs --alter --group pay.workers --add-config errors.deadletterqueue.topic.name=dlq.shop.jobs", "GroupAuthorizationException.*Error")
 	p.leaveJobs(t, 20)
 	p.types(t, "k groups", `pay.workers +share +Empty +21 `)
+	admin := terminal{namespace: kc.Namespace}
+	admin.types(t, "k status orders", "pay.workers: 21 records")
 
 	t.Log("The topics are deleted")
 	for _, topic := range []string{"pay.jobs", "pay.ledger", "pay.accounts"} {
 		p.deleteManagedTopic(t, topic)
 	}
 	waitCheckpoint(t, p.backup)
-	admin := terminal{namespace: kc.Namespace}
 	admin.types(t, "k restore orders --backup orders --topic pay.jobs --topic pay.ledger --topic pay.accounts --yes | tee /dev/stderr | grep -c 'before its deletion'", "3")
 	p.works(t, 20, 40, 1)
 	p.billingResumes(t, "b-4 second-1")
@@ -102,6 +103,9 @@ func TestQueues(t *testing.T) {
 	waitUser(t, p.user)
 	p.works(t, 40, 60, 2)
 	p.billingResumes(t, "b-4 second-1")
+	p.types(t, "k seek pay.workers --to latest -y", "already there")
+	p.waitsFor(t, "k seek pay.workers --by -3 -p 2 -y", "Moved")
+	p.types(t, "k groups", `pay.workers +share +Empty +3 `)
 }
 
 func (p *payments) applyManifests(t *testing.T) {
@@ -142,9 +146,10 @@ func (p *payments) fillLedgerAndAccounts(t *testing.T) {
 	succeed(t, kadm.NewClient(plain).CommitAllOffsets(t.Context(), "pay.billing", offsets))
 }
 
-// leaveJobs writes 20 jobs and a poisoned one, and waits until the backup has them.
+// leaveJobs writes 20 jobs and a poisoned one, and waits until the backup has them. The first time, no worker has finished a job of
+// their partition yet.
 func (p *payments) leaveJobs(t *testing.T, first int) {
-	p.types(t, fmt.Sprintf("(echo poison; seq %d %d) | k produce pay.jobs", first, first+19), "Wrote 21")
+	p.types(t, fmt.Sprintf("(echo poison; seq %d %d) | k produce pay.jobs -p %d", first, first+19, first/40+1), "Wrote 21")
 	p.waitsFor(t, "k groups", `pay.workers +share +Empty`)
 	waitCheckpoint(t, p.backup)
 }

@@ -8,6 +8,7 @@ import (
 
 	"koperator.dev/koperator/internal/backup/format"
 	"koperator.dev/koperator/internal/backup/task"
+	"koperator.dev/koperator/internal/kafka"
 	"koperator.dev/koperator/internal/reconcile"
 )
 
@@ -34,7 +35,7 @@ func PositionsOf(c *format.Checkpoint, request task.Restore) Positions {
 			o := &queue.Offsets[i]
 			log := partitions[o.Topic][o.Partition]
 			// Kafka stores a start only with the first finished job. One that began at the latest record may have pending jobs before it.
-			isUntouched := o.Offset < 0 && c.GroupSettings[queue.Name]["share.auto.offset.reset"] == "earliest"
+			isUntouched := o.Offset < 0 && kafka.StartsAtEarliest(c.GroupSettings[queue.Name])
 			o.Offset = max(o.Offset, log.Start)
 			if !isUntouched {
 				p.repeats += max(0, log.End-o.Offset-o.Pending)

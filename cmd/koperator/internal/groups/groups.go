@@ -160,7 +160,7 @@ func (k Kafka) shareOffsets(ctx context.Context, all map[string]*Group) error {
 	if len(names) == 0 {
 		return nil
 	}
-	described, failure := k.admin.DescribeShareGroupOffsets(ctx, names...)
+	described, failure := kafka.ShareOffsets(ctx, k.client, names)
 	for name, d := range described {
 		failure = cmp.Or(failure, d.Err)
 		for _, partitions := range d.Offsets {
