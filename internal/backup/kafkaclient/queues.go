@@ -18,7 +18,14 @@ import (
 
 // Queues reads the positions of the listed share groups and of the previous ones, which Kafka omits while their coordinator is offline. One
 // that does not answer keeps its previous positions, which repeat jobs but skip none.
-func (c *Client) Queues(ctx context.Context, listed []string, previous []format.Group, isSelected func(topic string) bool) (queues []format.Group) {
+func (c *Client) Queues(ctx context.Context, listed []string, previous []format.Group, led []kafka.TopicPartition, isSelected func(topic string) bool) (queues []format.Group) {
+	if len(listed)+len(previous) == 0 {
+		return nil
+	}
+	ends, _ := c.Offsets(ctx, led, kafka.LogEnd) // without one, a finished queue only repeats more
+	endOf := func(topic string, partition int32) int64 {
+		return ends[kafka.TopicPartition{Topic: topic, Partition: partition}].Offset
+	}
 	known := map[string][]format.Offset{}
 	for _, name := range listed {
 		known[name] = nil
@@ -30,7 +37,7 @@ func (c *Client) Queues(ctx context.Context, listed []string, previous []format.
 		described, _ := c.Admin.DescribeShareGroupOffsets(ctx, names...) // an error leaves groups out
 		for _, name := range names {
 			answer, isAnswered := described[name]
-			offsets, err := queueOffsets(answer, isSelected)
+			offsets, err := queueOffsets(answer, endOf, isSelected)
 			if !isAnswered || err != nil {
 				queues = append(queues, format.Group{Name: name, Offsets: known[name], Stale: true})
 			} else if len(offsets) > 0 {
@@ -41,7 +48,9 @@ func (c *Client) Queues(ctx context.Context, listed []string, previous []format.
 	return queues
 }
 
-func queueOffsets(answer kadm.DescribedShareGroupOffsets, isSelected func(topic string) bool) (offsets []format.Offset, _ error) {
+// queueOffsets takes ends that were read before the answer. Kafka's stored start is one acknowledgement behind, so an idle queue would
+// repeat its last jobs. Without lag, it has finished all up to that end.
+func queueOffsets(answer kadm.DescribedShareGroupOffsets, endOf func(string, int32) int64, isSelected func(topic string) bool) (offsets []format.Offset, _ error) {
 	if errors.Is(answer.Err, kerr.GroupIDNotFound) {
 		return nil, nil
 	}
@@ -56,6 +65,9 @@ func queueOffsets(answer kadm.DescribedShareGroupOffsets, isSelected func(topic 
 			}
 			if o.Err != nil {
 				return nil, o.Err
+			}
+			if o.Lag == 0 {
+				o.StartOffset = max(o.StartOffset, endOf(topic, partition))
 			}
 			offsets = append(offsets, format.Offset{Topic: topic, Partition: partition, Offset: o.StartOffset, Pending: max(0, o.Lag)})
 		}

@@ -62,13 +62,14 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 	}
 	// A transaction that has committed those offsets needs a moment to write its markers to all its partitions.
 	settled := s.Clock.Now().Add(s.step())
+	led := kafkaclient.Led(before.Topics)
 	var reading errgroup.Group
 	reading.Go(func() error { return s.readSettings(ctx, c, before.Topics) })
 	reading.Go(func() (err error) {
 		c.GroupSettings, c.HasGroupSettings, err = s.kafka.GroupSettings(ctx)
 		return err
 	})
-	c.Queues = s.readQueues(ctx, names.Queues)
+	c.Queues = s.readQueues(ctx, names.Queues, led)
 	c.HasQueues = true
 	if err := reading.Wait(); err != nil {
 		return nil, err
@@ -90,10 +91,10 @@ func (s *session) cut(ctx context.Context) (_ *format.Checkpoint, err error) {
 // queuesTimeout leaves time for the rest of a cut while a coordinator is offline.
 const queuesTimeout = 10 * time.Second
 
-func (s *session) readQueues(ctx context.Context, names []string) []format.Group {
+func (s *session) readQueues(ctx context.Context, names []string, led []kafka.TopicPartition) []format.Group {
 	ctx, cancel := context.WithTimeout(ctx, queuesTimeout)
 	defer cancel()
-	s.queues = s.kafka.Queues(ctx, names, s.queues, s.Topics.Has)
+	s.queues = s.kafka.Queues(ctx, names, s.queues, led, s.Topics.Has)
 	return s.queues
 }
 

@@ -112,6 +112,9 @@ func (g *Group) measure(found logs, now time.Time) {
 		}
 		commit := kafka.Commit{Offset: p.Offset}
 		p.Lag = cmp.Or(p.Lag, new(commit.Unread(log.Start, log.End)))
+		if g.IsShare() { // its stored start is behind, and most of what follows that is finished
+			commit.Offset = max(p.Offset, log.End-*p.Lag)
+		}
 		if age, isKnown := log.Age(commit, now); isKnown {
 			p.AgeSeconds = new(int64(age.Seconds()))
 			oldest = max(oldest, *p.AgeSeconds)

@@ -52,7 +52,11 @@ func (k Kafka) Plan(ctx context.Context, g *Group, s Seek) ([]Move, error) {
 		}
 		for _, partition := range slices.Sorted(maps.Keys(spans)) {
 			key := kafka.TopicPartition{Topic: name, Partition: partition}
-			all = append(all, candidate{key, offsets(key), spans[partition], max(atTime[partition], spans[partition].From)})
+			from := offsets(key)
+			if g.hasFinished(key) {
+				from = spans[partition].To
+			}
+			all = append(all, candidate{key, from, spans[partition], max(atTime[partition], spans[partition].From)})
 		}
 	}
 	return s.plan(all)
@@ -86,6 +90,11 @@ func (g *Group) offsets() func(kafka.TopicPartition) int64 {
 		}
 		return -1
 	}
+}
+
+// hasFinished reports whether a queue has no job left in a partition. Kafka's stored start is then still one acknowledgement behind.
+func (g *Group) hasFinished(key kafka.TopicPartition) bool {
+	return g.IsShare() && slices.ContainsFunc(g.Partitions, func(p *Position) bool { return p.key() == key && p.Lag != nil && *p.Lag == 0 })
 }
 
 // Rebase lets moves start where the group has stopped. It refuses a move by a count if the group has gone on, because that would skip
