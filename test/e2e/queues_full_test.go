@@ -31,6 +31,7 @@ kind: List
 items:
 - {apiVersion: kafka.koperator.dev/v1beta1, kind: KafkaTopic, metadata: {name: pay.jobs}, spec: {clusterRef: REF, partitions: 3}}
 - {apiVersion: kafka.koperator.dev/v1beta1, kind: KafkaTopic, metadata: {name: dlq.pay.jobs}, spec: {clusterRef: REF, partitions: 1}}
+- {apiVersion: kafka.koperator.dev/v1beta1, kind: KafkaTopic, metadata: {name: pay.notes}, spec: {clusterRef: REF, partitions: 1}}
 - {apiVersion: kafka.koperator.dev/v1beta1, kind: KafkaTopic, metadata: {name: pay.ledger}, spec: {clusterRef: REF, partitions: 1}}
 - apiVersion: kafka.koperator.dev/v1beta1
   kind: KafkaTopic
@@ -69,6 +70,7 @@ func TestQueues(t *testing.T) {
 	p.testCluster = start(t, kc)
 	p.applyManifests(t)
 	p.fillLedgerAndAccounts(t)
+	p.types(t, "k produce pay.notes stays", "Wrote 1") // if all records were deleted, the next restore would ask for a time
 	s3.admit(t, kc.Namespace, s3.secretKey)
 	p.backup = p.backUp(t, 1, s3.destination("orders"))
 
