@@ -62,6 +62,9 @@ func TestWhyATeamIsDenied(t *testing.T) {
 	w.types("why ku/billing produce pay.orders", "", `produce:.*- "pay.orders".*Error: the answer is no`)
 	w.types("why ku/billing eat pay.orders", "", `Error: .*The verbs are consume`)
 	w.types("why kt/pay.refunds", "", `KafkaTopic refunds.*may not write to topic pay.refunds`)
+	w.types("why billing", "", `Error: .*write ku/NAME`)
+	w.create(&v1beta1.KafkaUser{}, "{metadata: {name: typo}, spec: {clusterRef: {name: order}, produce: [pay.orders]}}")
+	w.types("why ku/typo", "", `^KafkaUser typo: waiting for Koperator\n$`)
 	w.types("why ku/biling", "", `Error: there is no KafkaUser "biling". Did you mean one of these: billing`)
 }
 

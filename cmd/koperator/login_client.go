@@ -184,7 +184,7 @@ func (l *login) startRelay(ctx context.Context, u *v1beta1.KafkaUser) error {
 	if u.Status.Images.Relay == "" {
 		return errors.New("broker-manager does not know its own image: ask its owner to set --backup-image")
 	}
-	runner := toolpod.Runner{Client: l.Client, Note: l.note}
+	runner := toolpod.Runner{Client: l.Client, Clock: l.clock, Note: l.note}
 	spec := toolpod.Spec{Name: "kafka-relay", Namespace: l.namespace, Image: u.Status.Images.Relay, Args: []string{relay.Command}, Memory: "128Mi", Labels: l.podLabels}
 	running, err := runner.Running(ctx, spec)
 	if err != nil {

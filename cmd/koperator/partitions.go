@@ -51,6 +51,9 @@ A partition is at risk if one of its replicas is out of sync.`,
 			return err
 		}
 		all, err := l.readPartitions(ctx, *topics)
+		if err != nil && len(args) > 0 && l.kc == nil && l.users == nil {
+			return fmt.Errorf("%w\nFor a topic, write --topic %s", err, args[0])
+		}
 		if err != nil {
 			return err
 		}
@@ -147,7 +150,7 @@ func (l *login) printPartitions(shown, all []partitionRow) error {
 		rows = append(rows, []string{p.Topic, fmt.Sprint(p.Partition), offsetOf(int64(p.Leader)), joinIDs(p.Replicas), joinIDs(p.ISR), p.Risk})
 	}
 	if len(rows) == 0 {
-		fmt.Fprintf(l.out, "None of %d partitions.\n", len(all))
+		fmt.Fprintf(l.out, "None of the %d partitions matches.\n", len(all))
 	} else if err := printTable(l.out, "TOPIC PARTITION LEADER REPLICAS ISR RISK", rows); err != nil {
 		return err
 	}

@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"os/signal"
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -21,10 +25,10 @@ import (
 )
 
 const (
-	// waitForTool keeps the Pod running for as long as the tool, so that it also ends if the workstation is gone.
-	waitForTool = `trap exit TERM; sleep 60 & wait; while [ -e /tmp/running ]; do sleep 5 & wait; done`
+	// waitForTool keeps the Pod running for as long as the tool, so that it also ends if the workstation is gone. It passes SIGTERM on.
+	waitForTool = `trap 'kill -TERM -1; while [ -e /tmp/running ]; do sleep 0.2; done; exit' TERM; sleep 60 & wait; while [ -e /tmp/running ]; do sleep 5 & wait; done`
 	// runTool takes the content of a properties file, and then the tool's command line.
-	runTool = `touch /tmp/running; trap 'rm /tmp/running' EXIT; printf '%s\n' "$1" > ` + adminProperties + `; shift
+	runTool = `touch /tmp/running; trap 'rm /tmp/running' EXIT; trap : TERM; printf '%s\n' "$1" > ` + adminProperties + `; shift
 [ -x "$1" ] || { echo "Kafka has no such tool. It has:" $(cd /opt/kafka/bin && ls kafka-*.sh) >&2; exit 127; }
 LOG_DIR=/tmp KAFKA_HEAP_OPTS=-Xmx384m "$@"`
 	adminProperties = "/tmp/client.properties"
@@ -85,20 +89,49 @@ func (l *login) runTool(ctx context.Context, tool string, args []string) (err er
 	if err != nil {
 		return err
 	}
-	pod, err := toolpod.Runner{Client: l.Client, Note: l.note}.Start(ctx, setup.pod)
+	pod, err := toolpod.Runner{Client: l.Client, Clock: l.clock, Note: l.note}.Start(ctx, setup.pod)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, pod.Remove()) }()
-	streams := remotecommand.StreamOptions{Stdin: l.in, Stdout: l.out, Stderr: l.notes}
-	if isTerminal(l.out) { // a tool may print records
-		streams.Stdout = printableWriter{l.out}
-	}
 	command := append([]string{"bash", "-c", runTool, "tool", adminSettings}, setup.commandLine(tool, args)...)
-	if err := l.stream(ctx, pod.Name, toolpod.Container, streams, command); err != nil {
+	if err := l.streamTool(ctx, pod, command); err != nil {
 		return fmt.Errorf("running %s: %w", tool, err)
 	}
 	return nil
+}
+
+// streamTool stays connected while an interrupted tool shuts down, so that a consumer commits only records that were printed.
+func (l *login) streamTool(ctx context.Context, pod toolpod.Pod, command []string) error {
+	signal.Ignore(syscall.SIGPIPE) // it would end the plugin before the Pod is removed
+	interrupted, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	streaming, disconnect := context.WithCancel(context.WithoutCancel(ctx))
+	defer disconnect()
+	stop := context.AfterFunc(interrupted, func() {
+		_ = pod.Remove() // the caller tries again, and reports an error
+		time.AfterFunc(toolpod.Grace, disconnect)
+	})
+	defer stop()
+	out := l.out
+	if isTerminal(out) { // a tool may print records
+		out = printableWriter{out}
+	}
+	streams := remotecommand.StreamOptions{Stdin: l.in, Stdout: closableOutput{out, interrupt}, Stderr: l.notes}
+	return l.stream(streaming, pod.Name, toolpod.Container, streams, command)
+}
+
+// closableOutput reports that its reader has gone, as head does, and discards the rest.
+type closableOutput struct {
+	io.Writer
+	onClosed func()
+}
+
+func (o closableOutput) Write(data []byte) (int, error) {
+	if _, err := o.Writer.Write(data); err != nil {
+		o.onClosed()
+	}
+	return len(data), nil
 }
 
 // commandLine puts the connection's flags before a subcommand, where every tool but kafka-cluster.sh wants them.

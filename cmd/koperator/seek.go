@@ -115,10 +115,10 @@ func effectOf(m groups.Move) string {
 	switch {
 	case m.From < 0:
 		return "starts here"
-	case m.To < m.From:
-		return fmt.Sprint("repeats ", m.From-m.To)
-	case m.To > m.From:
-		return fmt.Sprint("skips ", m.To-m.From)
+	case m.Distance < 0:
+		return fmt.Sprint("repeats ", -m.Distance)
+	case m.Distance > 0:
+		return fmt.Sprint("skips ", m.Distance)
 	}
 	return ""
 }

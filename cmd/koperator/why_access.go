@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -28,7 +29,11 @@ func (k *kubernetes) orOnUserOrTopic(command *cobra.Command) *cobra.Command {
 		user, isUser := userKind.cut(args[0])
 		topic, isTopic := topicKind.cut(args[0])
 		if !isUser && !isTopic {
-			return onOthers(command, args)
+			err := onOthers(command, args)
+			if apierrors.IsNotFound(err) {
+				return fmt.Errorf("%w\nFor a KafkaUser or a KafkaTopic, write ku/NAME or kt/NAME", err)
+			}
+			return err
 		}
 		c, err := k.connect()
 		if err != nil {
@@ -111,7 +116,7 @@ func (t team) explainUser(out io.Writer, u *v1beta1.KafkaUser, needs []access.Ne
 			refusal = errors.New("the answer is no")
 		}
 	}
-	if len(needs) == 0 {
+	if len(needs) == 0 && u.Status.Binding != nil {
 		t.addPermissions(&root, u)
 	}
 	_, err := fmt.Fprint(out, root)
@@ -141,7 +146,9 @@ func (t team) addPermissions(root *tree, u *v1beta1.KafkaUser) {
 			}
 		}
 	}
-	root.addEach("", lacking[:min(len(lacking), most)])
+	if len(lacking) > 0 {
+		root.add("if it should do more with the namespace's topics").addEach("", lacking[:min(len(lacking), most)])
+	}
 	root.add("to ask about another name: kubectl koperator why ku/%s -n %s (consume TOPIC | produce TOPIC | join GROUP | transact ID)", u.Name, u.Namespace)
 }
 

@@ -75,6 +75,9 @@ type Verdict struct {
 // Check follows Kafka's authorizer. It cannot know a client's address, so it only mentions an ACL's host.
 func Check(u *v1beta1.KafkaUser, need Need) Verdict {
 	may, mayNot := fmt.Sprintf("%s may %s", u.Name, need), fmt.Sprintf("%s may not %s", u.Name, need)
+	if u.Status.Binding == nil {
+		return Verdict{Text: mayNot + ", because it has no credentials yet"}
+	}
 	ready := meta.FindStatusCondition(u.Status.Conditions, v1beta1.ConditionReady)
 	if ready != nil && (ready.Reason == "ACLsNotEnforced" || ready.Reason == "RightsNotChecked") {
 		return Verdict{true, fmt.Sprintf("%s, as far as its KafkaUser goes: %s", may, ready.Message)}
@@ -102,7 +105,7 @@ func Check(u *v1beta1.KafkaUser, need Need) Verdict {
 	if !rights.MayGrant(v1beta1.ACL{Resource: need.Resource, Name: need.Name, Operations: []v1beta1.ACLOperation{need.Operation}}) {
 		return Verdict{Text: fmt.Sprintf("%s, because namespace %s %s: use one of its prefixes, or ask the KafkaCluster's owner for another", mayNot, u.Namespace, rights.Describe())}
 	}
-	return Verdict{Text: fmt.Sprintf("%s. Add this to its spec:\n%s", mayNot, linesFor(u, need))}
+	return Verdict{Text: mayNot + ". " + linesFor(u, need)}
 }
 
 // implyDescribe are the operations whose permission includes Describe. Their denial does not.
@@ -121,14 +124,21 @@ func (n Need) isCoveredBy(acl v1beta1.ACL) bool {
 	})
 }
 
+// linesFor repeats no key that the spec has, because YAML would keep only the second list.
 func linesFor(u *v1beta1.KafkaUser, need Need) string {
+	lines := func(field string, entries int, entry string) string {
+		if entries > 0 {
+			return fmt.Sprintf("Add this entry to the others in its spec.%s:\n  - %s", field, entry)
+		}
+		return fmt.Sprintf("Add this to its spec:\n  %s:\n  - %s", field, entry)
+	}
 	switch need.Action {
 	case Produce:
-		return fmt.Sprintf("  produce:\n  - %q", need.Name)
+		return lines("produce", len(u.Spec.Produce), fmt.Sprintf("%q", need.Name))
 	case Consume:
-		return fmt.Sprintf("  consume:\n  - {topics: [%q], group: %q}", need.Name, groupFor(u))
+		return lines("consume", len(u.Spec.Consume), fmt.Sprintf("{topics: [%q], group: %q}", need.Name, groupFor(u)))
 	}
-	return fmt.Sprintf("  acls:\n  - {resource: %s, name: %q, operations: [%s]}", need.Resource, need.Name, need.Operation)
+	return lines("acls", len(u.Spec.ACLs), fmt.Sprintf("{resource: %s, name: %q, operations: [%s]}", need.Resource, need.Name, need.Operation))
 }
 
 // groupFor suggests a group that the namespace may use.

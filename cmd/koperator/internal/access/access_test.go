@@ -19,7 +19,7 @@ spec:
   acls:
   - {resource: Topic, name: pay.old, operations: [Read], permission: Deny}
   - {resource: Topic, name: pay.office, operations: [Write], host: 10.0.0.1}
-status: {prefixes: {owns: [pay.], reads: [shop.], except: [pay.cards.]}}`), u)
+status: {binding: {name: billing-kafka}, prefixes: {owns: [pay.], reads: [shop.], except: [pay.cards.]}}`), u)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func TestCheck(t *testing.T) {
 		"consume shop.orders":               `- {topics: ["shop.orders"], group: "pay.billing"}`,
 		"produce shop.orders":               "namespace pay owns pay.* and may read shop.*, except pay.cards.*",
 		"consume pay.cards.pins":            "use one of its prefixes",
-		"read pay.invoices":                 "Add this to its spec",
+		"read pay.invoices":                 "Add this entry to the others in its spec.consume:\n  - {",
 		"truncate pay.orders":               `- {resource: Topic, name: "pay.orders", operations: [Delete]}`,
 		"join console-consumer-1":           "may not use group console-consumer-1, because",
 	} {

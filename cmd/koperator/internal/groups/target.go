@@ -70,6 +70,8 @@ func parseOffsets(text string) (Target, error) {
 type Move struct {
 	kafka.TopicPartition
 	From, To int64
+	// Distance counts only the offsets that still exist. It is negative for a replay.
+	Distance int64
 }
 
 // candidate is a partition that a seek may move.
@@ -95,7 +97,7 @@ func (t Target) plan(all []candidate) ([]Move, error) {
 		if to < c.log.From || to > c.log.To {
 			return nil, fmt.Errorf("%s-%d has no offset %d: choose one from %d to %d", c.Topic, c.Partition, to, c.log.From, c.log.To)
 		}
-		moves = append(moves, Move{c.TopicPartition, c.from, to})
+		moves = append(moves, Move{c.TopicPartition, c.from, to, to - max(c.from, c.log.From)})
 	}
 	if t.By > 0 && len(moves) > 1 {
 		return nil, fmt.Errorf("%d partitions have unread records, and each would lose some: add --partition for the one that is stuck, and --topic if the group reads several", len(moves))

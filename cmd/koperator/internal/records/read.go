@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
+	"k8s.io/utils/clock"
 )
 
 // Endless is the end of a span that follows new records.
@@ -30,6 +31,9 @@ const (
 	// lookEvery is how often an endless read looks for new partitions.
 	lookEvery = 30 * time.Second
 )
+
+// wall times the waits for real brokers.
+var wall clock.RealClock
 
 // Reader passes on committed records, in the order of each partition.
 //
@@ -49,7 +53,7 @@ type Reader struct {
 func (r *Reader) Read(ctx context.Context, spans Spans) error {
 	r.left = maps.Clone(spans)
 	isEndless := slices.ContainsFunc(slices.Collect(maps.Values(spans)), func(s Span) bool { return s.To == Endless })
-	progressed, looked := time.Now(), time.Now()
+	progressed, looked := wall.Now(), wall.Now()
 	for {
 		maps.DeleteFunc(r.left, func(_ int32, s Span) bool { return s.From >= s.To })
 		if len(r.left) == 0 {
@@ -61,19 +65,19 @@ func (r *Reader) Read(ctx context.Context, spans Spans) error {
 			return err
 		}
 		if !maps.Equal(before, r.left) {
-			progressed = time.Now()
+			progressed = wall.Now()
 		}
-		if time.Since(progressed) > patience {
+		if wall.Since(progressed) > patience {
 			if !isEndless {
 				return r.giveUp(trouble)
 			}
-			progressed = time.Now()
+			progressed = wall.Now()
 			if trouble != nil {
 				r.Note("still trying: " + trouble.Error())
 			}
 		}
-		if trouble != nil || time.Since(looked) > lookEvery {
-			looked = time.Now()
+		if trouble != nil || wall.Since(looked) > lookEvery {
+			looked = wall.Now()
 			r.look(ctx, isEndless)
 		}
 	}
@@ -89,7 +93,7 @@ func (r *Reader) giveUp(trouble error) error {
 func (r *Reader) look(ctx context.Context, isEndless bool) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(fetchWait):
+	case <-wall.After(fetchWait):
 	}
 	r.client.ForceMetadataRefresh()
 	if r.refresh(ctx) != nil || !isEndless {

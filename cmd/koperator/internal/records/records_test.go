@@ -193,8 +193,8 @@ func TestWriteStopsAtABadLine(t *testing.T) {
 	if written.Count != 1 || !strings.Contains(fmt.Sprint(err), `line 2 is not a record`) {
 		t.Errorf("wrote %d: %v", written.Count, err)
 	}
-	_, err = topic.Write(t.Context(), Lines(strings.NewReader(strings.Repeat("x", 2<<20)), false))
-	if !strings.Contains(fmt.Sprint(err), "at most 1 MB") {
+	_, err = topic.Write(t.Context(), Lines(strings.NewReader(strings.Repeat("x", 2<<20)+"\nafter"), false))
+	if !strings.Contains(fmt.Sprint(err), "line 1 is larger") {
 		t.Errorf("a large record: %v", err)
 	}
 	w.want(w.all(), `a b {"n": 1}`)

@@ -19,9 +19,12 @@ import (
 // maxLine leaves room for a record of Kafka's default limit in JSON.
 const maxLine = 8 << 20
 
+// maxBatch is Kafka's default message.max.bytes, and maxRecord leaves room for a batch's header.
+const maxBatch, maxRecord = 1<<20 + 12, 1<<20 - 256
+
 // ProducerOptions bound a producer's memory and its wait. Keys choose the same partitions as in the Java client.
 func ProducerOptions(partition int32) []kgo.Opt {
-	options := []kgo.Opt{kgo.MaxBufferedBytes(16 << 20), kgo.MaxBufferedRecords(50_000), kgo.RecordDeliveryTimeout(time.Minute)}
+	options := []kgo.Opt{kgo.MaxBufferedBytes(16 << 20), kgo.MaxBufferedRecords(50_000), kgo.ProducerBatchMaxBytes(maxBatch), kgo.RecordDeliveryTimeout(time.Minute)}
 	if partition != AllPartitions {
 		options = append(options, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	}
@@ -49,12 +52,15 @@ func Lines(in io.Reader, isJSON bool) iter.Seq2[*kgo.Record, error] {
 }
 
 func parseLine(line []byte, number int, isJSON bool) (*kgo.Record, error) {
-	if !isJSON {
-		return &kgo.Record{Value: bytes.Clone(line)}, nil
+	record, err := &kgo.Record{Value: bytes.Clone(line)}, error(nil)
+	if isJSON {
+		record, err = ParseJSON(line)
 	}
-	record, err := ParseJSON(line)
 	if err != nil {
 		return nil, fmt.Errorf(`line %d is not a record such as {"key": "k1", "value": "text"}: %w`, number, err)
+	}
+	if len(record.Key)+len(record.Value) > maxRecord {
+		return nil, fmt.Errorf("line %d is larger than a record's 1 MiB, so the input ends before it", number)
 	}
 	return record, nil
 }
@@ -96,7 +102,7 @@ func (t *Topic) Write(ctx context.Context, all iter.Seq2[*kgo.Record, error]) (W
 	flushErr := t.client.Flush(ctx)
 	err := cmp.Or(context.Cause(sending), flushErr, inputErr)
 	if errors.Is(err, kerr.MessageTooLarge) {
-		err = fmt.Errorf("a record can have at most 1 MB, and no more than the topic's max.message.bytes: %w", err)
+		err = fmt.Errorf("a record can have at most 1 MiB, and no more than the topic's max.message.bytes: %w", err)
 	}
 	mu.Lock()
 	defer mu.Unlock()

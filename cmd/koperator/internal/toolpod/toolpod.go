@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
@@ -30,6 +31,9 @@ const (
 	Container = "tool"
 	// SecretDir has the files of Spec.Secret.
 	SecretDir = "/etc/kafka-client"
+
+	// Grace lets a consumer commit and leave its group when its Pod is removed.
+	Grace = 20 * time.Second
 
 	// labelSpec lets a later command find a Pod that it can use.
 	labelSpec = "kafka.koperator.dev/tool"
@@ -66,7 +70,7 @@ func (s Spec) job(namespace podtemplate.Namespace) (*batchv1.Job, error) {
 			WithRequests(corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}).
 			WithLimits(corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse(s.Memory)}))
 	}
-	pod := corev1ac.PodSpec().WithRestartPolicy(corev1.RestartPolicyNever).WithTerminationGracePeriodSeconds(1).
+	pod := corev1ac.PodSpec().WithRestartPolicy(corev1.RestartPolicyNever).WithTerminationGracePeriodSeconds(int64(Grace.Seconds())).
 		WithAutomountServiceAccountToken(false).WithEnableServiceLinks(false).WithSecurityContext(podtemplate.PodSecurity(userID)).
 		WithReadinessGates(corev1ac.PodReadinessGate().WithConditionType(neverReady)).
 		WithVolumes(corev1ac.Volume().WithName("tmp").WithEmptyDir(corev1ac.EmptyDirVolumeSource()))
@@ -92,6 +96,7 @@ func (s Spec) job(namespace podtemplate.Namespace) (*batchv1.Job, error) {
 // Runner starts Pods with the user's permissions.
 type Runner struct {
 	client.Client
+	Clock clock.PassiveClock
 	// Note gets the reason of a slow start.
 	Note func(string)
 }
@@ -143,13 +148,13 @@ func (r Runner) Start(ctx context.Context, s Spec) (Pod, error) {
 }
 
 func (r Runner) await(ctx context.Context, job *batchv1.Job) (name string, err error) {
-	began, said := time.Now(), ""
+	began, said := r.Clock.Now(), ""
 	err = wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, startTimeout, true, func(ctx context.Context) (bool, error) {
 		list := &corev1.PodList{}
 		if err := r.List(ctx, list, client.InNamespace(job.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name}); err != nil {
 			return false, err
 		}
-		isSlow := time.Since(began) > quietStart
+		isSlow := r.Clock.Since(began) > quietStart
 		if len(list.Items) == 0 && isSlow {
 			return false, r.whyNoPod(ctx, job)
 		}
