@@ -181,7 +181,6 @@ func (b statusBuilder) howToEndLoss(t *topic, l loss) string {
 	if until := t.backup.Status.RecoverableUntil; until != nil && until.Time.Before(at) {
 		at = until.Time
 	}
-	restore := fmt.Sprintf("kubectl koperator restore %s -n %s --backup %s --topic %s --time %s",
-		b.name.Name, b.name.Namespace, t.backup.Name, t.name, stamp(at))
-	return fmt.Sprintf("To restore them, run `%s`. Add --into with a new name if clients have written since, and use an earlier time if the plan names one. %s", restore, accept)
+	restore := fmt.Sprintf("kubectl koperator restore %s -n %s --backup %s --topic %s", b.name.Name, b.name.Namespace, t.backup.Name, t.name)
+	return fmt.Sprintf("To restore them, run `%s`. If clients have written since, add --into with a new name, and --time %s or the time that the plan names. %s", restore, stamp(at), accept)
 }

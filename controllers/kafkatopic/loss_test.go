@@ -155,7 +155,7 @@ func TestRestoredTopicIsNotLost(t *testing.T) {
 	w.rest()
 	w.deleteInKafka("other")
 	w.deleteInKafka("ledger")
-	command := fmt.Sprintf("`kubectl koperator restore orders -n %s --backup nightly --topic ledger --time %s`", w.Namespace, stamp(w.Clock.Now().Add(-time.Second)))
+	command := fmt.Sprintf("`kubectl koperator restore orders -n %s --backup nightly --topic ledger`. If clients have written since, add --into with a new name, and --time %s", w.Namespace, stamp(w.Clock.Now().Add(-time.Second)))
 	w.rest()
 	w.expect(topic, reasonLost, command)
 	if told := w.Told(reasonLost); len(told) != 2 {

@@ -74,11 +74,11 @@ func (s *scope) usersWithGroups() (users []groupsettings.User, fingerprint strin
 // compareGroups keeps the last reports through an outage, unless a user has changed.
 func (s *scope) compareGroups(ctx context.Context, users []groupsettings.User, fingerprint string) groupReports {
 	next := groupReports{fingerprint: fingerprint, due: s.now.Add(groupsEvery)}
-	var err error
-	next.byUser, err = s.changeGroups(ctx, users)
+	plan, err := s.changeGroups(ctx, users)
 	reconcile.LogOutcome(ctx, "comparing the settings of groups", err)
 	if err == nil {
-		if slices.ContainsFunc(slices.Collect(maps.Values(next.byUser)), func(r *groupsettings.Report) bool { return r.Problem.Exists() }) {
+		next.byUser = plan.Reports
+		if plan.AwaitsTopic {
 			next.due = s.now.Add(whileGroupsWait)
 		}
 		return next
@@ -95,7 +95,7 @@ func (s *scope) compareGroups(ctx context.Context, users []groupsettings.User, f
 	return next
 }
 
-func (s *scope) changeGroups(ctx context.Context, users []groupsettings.User) (map[types.UID]*groupsettings.Report, error) {
+func (s *scope) changeGroups(ctx context.Context, users []groupsettings.User) (*groupsettings.Plan, error) {
 	admin := s.Clients.Present(s.name.String())
 	if admin == nil {
 		return nil, errors.New("the cluster is not ready")
@@ -113,18 +113,18 @@ func (s *scope) changeGroups(ctx context.Context, users []groupsettings.User) (m
 		}
 	}
 	if len(plan.Groups) == 0 {
-		return plan.Reports, nil
+		return plan, nil
 	}
 	err = admin.AlterGroupConfigs(ctx, plan.Groups)
 	auditConfigs(plan.Groups).Log(s.cluster, "GroupsConfigured", "changed the properties of groups to follow their KafkaUsers", err)
 	refusals, isRefusal := errors.AsType[kafka.Refusals](err)
 	if !isRefusal {
-		return plan.Reports, err
+		return plan, err
 	}
 	for _, group := range slices.Sorted(maps.Keys(refusals)) {
 		plan.Refused(group, refusals[group])
 	}
-	return plan.Reports, nil
+	return plan, nil
 }
 
 func auditConfigs(changes map[string]kafka.ConfigChange) reconcile.Audit {

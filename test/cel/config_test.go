@@ -220,7 +220,7 @@ var metricName = regexp.MustCompile(`koperator_[a-z_]+`)
 // TestAlertsUseMetricsThatExist finds an alert that can never fire because a metric was given another name.
 func TestAlertsUseMetricsThatExist(t *testing.T) {
 	var code strings.Builder
-	for _, folder := range []string{"../../controllers", "../../envoy", "../../cruisecontrol", "../../cmd"} {
+	for _, folder := range []string{"../../controllers", "../../internal/lag", "../../envoy", "../../cruisecontrol", "../../cmd"} {
 		err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 			if err == nil && entry.Name() == "metrics.go" {
 				code.Write(readFile(t, path))

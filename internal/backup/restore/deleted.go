@@ -18,9 +18,9 @@ import (
 
 // findDeleted goes back to the last checkpoint of each deleted topic. It reports whether there is such a topic.
 func (r *Restore) findDeleted(ctx context.Context, destination store.Reader) (bool, error) {
-	times := targetplan.LastCheckpoints(r.Checkpoint, r.Restore, r.losses)
+	times, err := targetplan.LastCheckpoints(r.Checkpoint, r.Restore, r.losses)
 	if len(times) == 0 {
-		return false, nil
+		return false, err
 	}
 	r.losses = slices.DeleteFunc(r.losses, func(l ledger.Loss) bool { return l.Before.Equal(times[l.Topic]) })
 	if err := r.openEach(ctx, destination, times); err != nil {

@@ -1,6 +1,7 @@
 package targetplan
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,15 +12,21 @@ import (
 )
 
 // LastCheckpoints returns the last checkpoint with records of each requested topic that is gone in the latest one, or was recreated and never written to.
-func LastCheckpoints(latest *format.Checkpoint, request task.Restore, losses []ledger.Loss) map[string]time.Time {
+// It does not choose between two deletions: the later one may only have freed the name, and hold a few stray records.
+func LastCheckpoints(latest *format.Checkpoint, request task.Restore, losses []ledger.Loss) (map[string]time.Time, error) {
 	found := map[string]time.Time{}
 	for _, loss := range losses {
 		isIntact := slices.ContainsFunc(latest.Topics, func(t format.Topic) bool { return t.Name == loss.Topic && wasWritten(t) })
-		if slices.Contains(request.Sources(), loss.Topic) && !isIntact && loss.Before.After(found[loss.Topic]) {
-			found[loss.Topic] = loss.Before
+		if isIntact || !slices.Contains(request.Sources(), loss.Topic) {
+			continue
 		}
+		if other, isKnown := found[loss.Topic]; isKnown && !other.Equal(loss.Before) {
+			return nil, fmt.Errorf("topic %s has lost its records more than once, so restore it alone: %s for those that it had then, or to %s for the later ones",
+				loss.Topic, SetTime(loss.Before), format.Stamp(other))
+		}
+		found[loss.Topic] = loss.Before
 	}
-	return found
+	return found, nil
 }
 
 // Merge returns a checkpoint that has each topic, with its groups' positions, from its own checkpoint. Its time is the earliest of them.

@@ -95,7 +95,7 @@ func (p *Plan) describeGroups() (lines []string) {
 	if !p.isWholeCluster() && len(names) > 0 {
 		lines = append(lines, "These groups resume at the same record, and keep their positions in other topics: "+listOf(names)+".")
 		if active := slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(p.target.Active, name) }); len(active) > 0 {
-			lines = append(lines, "STOP THE CONSUMERS of these groups, because the restore waits until they have no members: "+reconcile.List(active, 100)+".")
+			lines = append(lines, "STOP THE CONSUMERS of these groups first. They may fail while the topics deny them, and the restore waits until the groups have no members: "+reconcile.List(active, 100)+".")
 		}
 	}
 	if len(positions.Queues) > 0 {

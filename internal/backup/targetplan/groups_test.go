@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"koperator.dev/koperator/internal/backup/format"
+	"koperator.dev/koperator/internal/backup/ledger"
 	"koperator.dev/koperator/internal/backup/targetplan"
 	"koperator.dev/koperator/internal/backup/task"
 )
@@ -33,5 +35,17 @@ func TestThePlanSaysWhatQueuesGetBack(t *testing.T) {
 	c.Queues, c.GroupSettings, c.HasQueues, c.HasGroupSettings = nil, nil, false, false
 	if text := describe(); !strings.Contains(text, "too old to have the positions of queues") || !strings.Contains(text, "lacks the settings of groups") {
 		t.Error(text)
+	}
+}
+
+func TestARestoreDoesNotChooseBetweenTwoDeletions(t *testing.T) {
+	first := time.Date(2027, 3, 1, 14, 0, 0, 0, time.UTC)
+	losses := []ledger.Loss{{Topic: "jobs", Before: first.Add(time.Hour)}, {Topic: "jobs", Before: first}, {Topic: "other", Before: first}}
+	_, err := targetplan.LastCheckpoints(&format.Checkpoint{}, task.Restore{Topic: "jobs"}, losses)
+	if !strings.Contains(fmt.Sprint(err), "to 2027-03-01T14:00:00Z for those that it had then, or to 2027-03-01T15:00:00Z") {
+		t.Errorf("got %v", err)
+	}
+	if found, err := targetplan.LastCheckpoints(&format.Checkpoint{}, task.Restore{Topic: "other"}, losses); err != nil || !found["other"].Equal(first) {
+		t.Errorf("got %v: %v", found, err)
 	}
 }

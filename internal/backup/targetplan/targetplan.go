@@ -266,7 +266,7 @@ func holdsRecords(t format.Topic) bool {
 // HasRecords is the refusal of a target in which these topics have been written to.
 func HasRecords(request task.Restore, topics []string) string {
 	if request.Topic != "" {
-		return fmt.Sprintf("topic %s has records: choose a new name with spec.into or --into, or delete the topic and create the restore again", listOf(topics))
+		return fmt.Sprintf("topic %s has records: choose a new name with spec.into or --into, or save its records, delete the topic and create the restore again. See docs/restore.md#i-deleted-a-topic-an-hour-ago", listOf(topics))
 	}
 	return fmt.Sprintf("the cluster has records in %s: restore into a KafkaCluster of another name, restore single topics, or stop the clients, delete these topics and create the restore again", listOf(topics))
 }

@@ -48,6 +48,8 @@ type Report struct {
 type Plan struct {
 	Groups, Topics map[string]kafka.ConfigChange
 	Reports        map[types.UID]*Report
+	// AwaitsTopic means that a queue's dead-letter topic does not exist yet.
+	AwaitsTopic bool
 
 	facts        Facts
 	declarations map[string][]declaration
@@ -109,7 +111,7 @@ func (p *Plan) settle(all []declaration) map[string]string {
 	first := all[0]
 	for _, other := range all[1:] {
 		if setting := first.differenceTo(other); setting != "" {
-			p.refuse(other, reasonConflict, "the KafkaUser %s declares another %s, which is in effect: make the two agree, or leave the settings to one", first.by, setting)
+			p.refuse(other, reasonConflict, "the KafkaUser %s declares another %s, which is in effect: give both the same settings, or keep only topics and group in one", first.by, setting)
 			p.warn(first, "the KafkaUser %s declares another %s, which is not in effect", other.by, setting)
 		}
 	}
@@ -156,6 +158,7 @@ func (p *Plan) checkDeadLetters(d declaration) (lost string, isUsable bool) {
 	case p.facts.ShareVersion < 2:
 		return "they need the cluster's status.metadataVersion to be 4.4 or later", false
 	case !exists:
+		p.AwaitsTopic = true
 		return fmt.Sprintf("there is no topic %s: create a KafkaTopic with that name", topic), true
 	case strings.EqualFold(config[acceptsDeadLetters], "false"):
 		return fmt.Sprintf("topic %s has %s=false: remove that property", topic, acceptsDeadLetters), true
