@@ -319,6 +319,10 @@ definitions:
             x-kubernetes-patch-strategy: merge
           podTemplate:
             $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+          topics:
+            items: null
+            type: array
+            x-kubernetes-patch-strategy: merge
     x-kubernetes-group-version-kind:
     - group: kafka.koperator.dev
       kind: KafkaRestore
