@@ -227,6 +227,9 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 		return unless(t.Spec.Partitions > 0 && int(t.Spec.Partitions) < partitions, "it asks for no fewer")
 	case "TooManyPartitions":
 		return unless(r.exceedsQuota(kc, t), "there is room for them")
+	case "BrokersStarting":
+		isDown := func(id int32) bool { return !r.Kafka.Serves(id) }
+		return unless(!exists && slices.ContainsFunc(cluster.Brokers(kc), isDown), "the topic exists, or all brokers serve")
 	}
 	return r.whyWaitIsOver(t, reason)
 }
