@@ -83,7 +83,7 @@ func TestUpgrade(t *testing.T) {
 	u.expectRecords("-G counters -X auto.offset.reset=earliest -e numbers", 1001, last) // the group's offsets have survived
 	u.expectRecords("-C -t numbers -o beginning -e", 1, last)
 	u.run("kubectl wait -n kafka kafkatopic/numbers kafkauser/counter --for=condition=Ready --timeout=1m")
-	if after := withoutNewCRDs(u.whatStays(), before); after != before {
+	if after := withoutAdditions(u.whatStays(), before); after != before {
 		t.Errorf("the upgrade has changed\n%s\ninto\n%s", before, after)
 	}
 	if checkpoint != "" {
@@ -151,14 +151,16 @@ func (u user) expectRecords(arguments string, first, last int) {
 	}
 }
 
-// withoutNewCRDs drops the CRDs that a release adds. One that was replaced still differs.
-func withoutNewCRDs(after, before string) (kept string) {
+// withoutAdditions leaves out what an upgrade may add: CRDs, and the credentials with which cruisecontrol-manager rebalances by default.
+func withoutAdditions(after, before string) (kept string) {
 	for line := range strings.Lines(after) {
 		fields := strings.Fields(line)
-		isNewCRD := len(fields) > 1 && fields[0] == "CustomResourceDefinition" && !strings.Contains(before, " "+fields[1]+" ")
-		if !isNewCRD {
-			kept += line
+		isNew := len(fields) > 1 && !strings.Contains(before, " "+fields[1]+" ")
+		mayBeAdded := strings.HasPrefix(line, "CustomResourceDefinition ") || strings.HasPrefix(line, "Secret first-cruisecontrol-manager ")
+		if isNew && mayBeAdded {
+			continue
 		}
+		kept += line
 	}
 	return kept
 }
