@@ -227,18 +227,18 @@ func (r *run) whyUntrue(c check, kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic
 		return unless(t.Spec.Partitions > 0 && int(t.Spec.Partitions) < partitions, "it asks for no fewer")
 	case "TooManyPartitions":
 		return unless(r.exceedsQuota(kc, t), "there is room for them")
-	case "BrokersStarting":
-		isDown := func(id int32) bool { return !r.Kafka.Serves(id) }
-		return unless(!exists && slices.ContainsFunc(cluster.Brokers(kc), isDown), "the topic exists, or all brokers serve")
 	}
-	return r.whyWaitIsOver(t, reason)
+	return r.whyWaitIsOver(kc, t, reason)
 }
 
 // whyWaitIsOver checks the reasons for which a valid spec waits for a user or for Kafka.
-func (r *run) whyWaitIsOver(t *v1beta1.KafkaTopic, reason string) string {
+func (r *run) whyWaitIsOver(kc *v1beta1.KafkaCluster, t *v1beta1.KafkaTopic, reason string) string {
 	name := nameInKafka(t)
-	partitions, _, _ := r.Kafka.Topic(name)
+	partitions, _, exists := r.Kafka.Topic(name)
 	switch reason {
+	case "BrokersStarting":
+		isDown := func(id int32) bool { return !r.Kafka.Serves(id) }
+		return unless(!exists && slices.ContainsFunc(cluster.Brokers(kc), isDown), "the topic exists, or all brokers serve")
 	case "TopicWasDeleted":
 		return unless(r.wishes[t.UID].wasDeleted, "it never was")
 	case "RetentionKept":
