@@ -380,14 +380,17 @@ func (a *adoptee) waitAllReady(t *testing.T, resource string, list client.Object
 	}
 }
 
-// replaceNodeZero adds a broker and a controller, and then removes the adopted controller 0.
+// replaceNodeZero adds a broker and a controller, and then removes the adopted controller 0. They join its zone, because a removal
+// that loses a rack is refused.
 func (a *adoptee) replaceNodeZero(t *testing.T, otherVoters ...int32) {
 	t.Helper()
 	const controller, broker = 10, 110
 	a.exposeBroker(t, broker)
+	zone := zoneOf(t, a.podList(t)[0])
 	a.change(t, func(spec *v1beta1.KafkaClusterSpec) {
 		for _, group := range newCluster(a.name, a.namespace, []int32{controller}, []int32{broker}).Spec.NodeGroups {
 			group.Name = "new-" + group.Name
+			group.PodTemplate = inZone(zone)
 			spec.NodeGroups = append(spec.NodeGroups, group)
 		}
 	})

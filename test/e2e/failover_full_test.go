@@ -18,7 +18,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"koperator.dev/koperator/apis/kafka/v1beta1"
 )
@@ -97,7 +96,7 @@ func startFailing(t *testing.T) failing {
 	kc.Spec.Listeners = append(kc.Spec.Listeners, v1beta1.Listener{Name: sniListener, Port: sniPort, External: external})
 	kc.Spec.Envoy = &v1beta1.Envoy{
 		Image: settings.envoyImage, ImagePullPolicy: corev1.PullIfNotPresent, Replicas: new(int32(1)),
-		PodTemplate: &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"nodeSelector": {%q: %q}}}`, corev1.LabelTopologyZone, sparedZone)},
+		PodTemplate: inZone(sparedZone),
 	}
 	f := failing{&shop{start(t, kc)}}
 	t.Cleanup(f.undoFaults)

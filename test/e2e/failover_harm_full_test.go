@@ -23,6 +23,11 @@ import (
 // sharedZone has the brokers 101 and 102, on one worker node.
 const sharedZone = "zone-b"
 
+// inZone is a Pod template that keeps a Pod in one zone.
+func inZone(zone string) *runtime.RawExtension {
+	return &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"nodeSelector": {%q: %q}}}`, corev1.LabelTopologyZone, zone)}
+}
+
 // TestFailoverSpares has failures in which fencing would do harm.
 func TestFailoverSpares(t *testing.T) {
 	needLocalCluster(t)
@@ -32,7 +37,7 @@ func TestFailoverSpares(t *testing.T) {
 		kc.Spec.Config["replica.lag.time.max.ms"] = "10000"
 		for id, zone := range map[int32]string{0: "zone-a", 100: "zone-a", 101: sharedZone, 102: sharedZone} {
 			node := v1beta1.Node{ID: id}
-			node.PodTemplate = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"spec": {"nodeSelector": {%q: %q}}}`, corev1.LabelTopologyZone, zone)}
+			node.PodTemplate = inZone(zone)
 			kc.Spec.Nodes = append(kc.Spec.Nodes, node)
 		}
 		f := failing{&shop{start(t, kc)}}
