@@ -26,6 +26,8 @@ func (o *orders) brokenBrokersHarmNobody(t *testing.T) {
 	className := o.namespace // unique, because classes have no namespace
 	before := o.lives(t)
 	tr := o.trafficOn(t, "broken-brokers")
+	// The new brokers must stay empty, and the next story drains one by hand.
+	o.change(t, func(spec *v1beta1.KafkaClusterSpec) { spec.Rebalancing = &v1beta1.Automation{Enabled: new(false)} })
 
 	unborn := volume(extraVolume, "64Mi")
 	unborn.StorageClassName = &className
