@@ -227,7 +227,7 @@ func (v *veteran) everythingIsDeletedOnce(t *testing.T, victims []int32) {
 
 // One victim after the other loses its PVC, and then the Pod that uses it. No replicated record is lost.
 func (v *veteran) claimsAreDeleted(t *testing.T, victims []int32) {
-	v.ledger = nil // what has one replica goes with its disk
+	v.ledger = nil // it has one replica, which is given up
 	cu, id := v.serve(t, "claims"), v.mustGet(t).Status.ClusterID
 	claims := &corev1.PersistentVolumeClaimList{}
 	if err := kube.List(t.Context(), claims, v.inNamespace(), v.ours()); err != nil {
@@ -242,6 +242,9 @@ func (v *veteran) claimsAreDeleted(t *testing.T, victims []int32) {
 		if err := errors.Join(kube.Delete(t.Context(), &claims.Items[i]), kube.Delete(t.Context(), pod)); err != nil {
 			t.Fatal(err)
 		}
+		if slices.Contains(ordersBrokers, node) {
+			v.abandonOnlyReplicas(t, node)
+		}
 		v.waitBack(t, &claims.Items[i], patience)
 		v.waitBack(t, pod, patience)
 		v.waitReady(t, patience)
@@ -250,6 +253,17 @@ func (v *veteran) claimsAreDeleted(t *testing.T, victims []int32) {
 	}
 	v.requireSameCluster(t, id)
 	cu.leave(t)
+}
+
+// abandonOnlyReplicas follows the status's advice for a broker that waits, because its retained volume has the only copy of a partition.
+func (v *veteran) abandonOnlyReplicas(t *testing.T, id int32) {
+	t.Helper()
+	configMap := fmt.Sprint(v.name, "-", id)
+	waitFor(t, patience, "the status to say how to start without the data", func(context.Context) (string, bool) {
+		waits := fmt.Sprint(v.mustGet(t).Status.BlockedBy)
+		return waits, strings.Contains(waits, "delete the ConfigMap "+configMap)
+	})
+	mustKubectl(t, "delete", "configmap", configMap, "--namespace="+v.namespace)
 }
 
 // created are all objects of the cluster but the claims.
